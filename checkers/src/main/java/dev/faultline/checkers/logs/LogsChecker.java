@@ -154,8 +154,8 @@ public final class LogsChecker implements Checker {
   }
 
   private static Finding exited(Phase phase, @Nullable Path logs) {
-    String told = Members.text(phase.value(), "node");
-    String node = told.isEmpty() ? "?" : told;
+    String recorded = Members.text(phase.value(), "node");
+    String node = recorded.isEmpty() ? "?" : recorded;
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
     String reason = Members.text(phase.value(), "reason");
     // The node that detects an invariant violation need not have caused it, so it is not named.

@@ -38,7 +38,7 @@ final class ClusterReconciler {
   /**
    * For each custom fault used so far, the reconciler of the set of nodes on which it is active.
    */
-  private final Map<CustomFault, Reconciler<Set<String>>> own = new LinkedHashMap<>();
+  private final Map<CustomFault, Reconciler<Set<String>>> custom = new LinkedHashMap<>();
 
   private ActiveFaults faults = ActiveFaults.NONE;
 
@@ -147,32 +147,33 @@ final class ClusterReconciler {
     reconcile(
         null,
         settled -> {
-          List<Consumer<Consumer<Settled>>> wishes = new ArrayList<>();
-          own.keySet().forEach(fault -> wishes.add(told -> wantOwn(fault, nodes, told)));
-          gather(wishes, also -> then.accept(settled.and(also)));
+          List<Consumer<Consumer<Settled>>> requests = new ArrayList<>();
+          custom.keySet().forEach(fault -> requests.add(done -> wantCustom(fault, nodes, done)));
+          gather(requests, also -> then.accept(settled.and(also)));
         });
   }
 
   /**
    * Reconciles a custom fault with the active set, and restarts the nodes that it may have crashed.
    */
-  private void wantOwn(CustomFault fault, List<Node> touched, Consumer<Settled> then) {
-    own.computeIfAbsent(
+  private void wantCustom(CustomFault fault, List<Node> touched, Consumer<Settled> then) {
+    custom
+        .computeIfAbsent(
             fault,
             unused ->
                 new Reconciler<>(
                     Set.of(),
-                    (where, told) ->
+                    (where, done) ->
                         act(
                             fault.word(),
                             PlanRunner.APPLIED_WITHIN,
-                            () -> runner.own.apply(fault, where),
-                            told)))
+                            () -> runner.customFaults.apply(fault, where),
+                            done)))
         .want(
             faults.nodesOf(fault),
             settled -> {
               boolean mayCrashNodes =
-                  runner.own.offer(fault).filter(OfferedFault::mayCrashNodes).isPresent();
+                  runner.customFaults.offer(fault).filter(OfferedFault::mayCrashNodes).isPresent();
               gather(
                   touched.stream()
                       .filter(unused -> mayCrashNodes)
@@ -190,48 +191,48 @@ final class ClusterReconciler {
    *     everything else that was ever changed
    */
   private void reconcile(@Nullable ActiveFault touched, Consumer<Settled> then) {
-    List<Consumer<Consumer<Settled>>> wishes = new ArrayList<>();
+    List<Consumer<Consumer<Settled>>> requests = new ArrayList<>();
     for (Node node : nodes) {
       if (touched == null ? node.disk.used() : touched.onBadDisks().contains(node.name)) {
-        wishes.add(node::wantDisk);
+        requests.add(node::wantDisk);
       } else if (touched == null || touched.halted().contains(node.name)) {
-        wishes.add(node::wantProcess);
+        requests.add(node::wantProcess);
       }
     }
     if (touched != null && touched.fault().kind() instanceof CustomFault fault) {
       List<Node> hit =
           nodes.stream().filter(node -> touched.targets().contains(node.name)).toList();
-      wishes.add(told -> wantOwn(fault, hit, told));
+      requests.add(done -> wantCustom(fault, hit, done));
     }
     for (Node node : nodes) {
       if (touched == null ? node.network.used() : touched.unplugged().contains(node.name)) {
-        wishes.add(told -> node.network.want(!faults.unplugged(node.name), told));
+        requests.add(done -> node.network.want(!faults.unplugged(node.name), done));
       }
     }
     for (Node node : nodes) {
       if (touched == null ? node.clock.used() : touched.withClockFaults().contains(node.name)) {
-        wishes.add(told -> node.clock.want(faults.clock(node.name), told));
+        requests.add(done -> node.clock.want(faults.clock(node.name), done));
       }
     }
     if (touched == null || !touched.links().isEmpty()) {
-      wishes.add(told -> links.want(faults.links(), told));
+      requests.add(done -> links.want(faults.links(), done));
     }
-    gather(wishes, then);
+    gather(requests, then);
   }
 
   /**
    * Issues all requests, and passes their combined outcome to {@code then} once all have completed.
    */
-  private static void gather(List<Consumer<Consumer<Settled>>> wishes, Consumer<Settled> then) {
-    if (wishes.isEmpty()) {
+  private static void gather(List<Consumer<Consumer<Settled>>> requests, Consumer<Settled> then) {
+    if (requests.isEmpty()) {
       then.accept(Settled.WELL);
       return;
     }
     List<Settled> answers = new ArrayList<>();
-    wishes.forEach(wish ->
-        wish.accept(answer -> {
+    requests.forEach(request ->
+        request.accept(answer -> {
           answers.add(answer);
-          if (answers.size() == wishes.size()) {
+          if (answers.size() == requests.size()) {
             then.accept(answers.stream().reduce(Settled.WELL, Settled::and));
           }
         }));

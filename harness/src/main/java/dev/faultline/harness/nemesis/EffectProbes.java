@@ -72,7 +72,7 @@ final class EffectProbes {
   private final ClockComparison clocks;
   private final Map<String, Integer> unanswered = new HashMap<>();
   private final Set<String> hindrances = new LinkedHashSet<>();
-  private String told = "";
+  private String confirmation = "";
 
   /**
    * Creates the probes for {@code fault}.
@@ -98,8 +98,8 @@ final class EffectProbes {
   }
 
   /** Returns details that a probe reported when it confirmed the fault; empty if there are none. */
-  String told() {
-    return told;
+  String confirmation() {
+    return confirmation;
   }
 
   /** Returns the probes that are currently meaningful, keyed by the name of their link or node. */
@@ -119,16 +119,20 @@ final class EffectProbes {
       case Symptom.ClockSkew unused -> ofTargets(probes, visibility::showsClock, this::clock);
       case Symptom.DiskFault(DiskState disk) ->
           ofTargets(probes, visibility::showsDisk, node -> disk(node, disk));
-      case Symptom.Own(CustomFault own) -> {
+      case Symptom.Own(CustomFault custom) -> {
         boolean isOfAll =
-            runner.own.offer(own).filter(offer -> offer.reach() == Reach.CLUSTER).isPresent();
+            runner
+                .customFaults
+                .offer(custom)
+                .filter(offer -> offer.reach() == Reach.CLUSTER)
+                .isPresent();
         visible(fault.targets(), visibility::showsAbsence).stream()
             .limit(isOfAll ? 1 : Long.MAX_VALUE)
-            .forEach(node -> probes.put(isOfAll ? own.word() : node, own(own, node)));
+            .forEach(node -> probes.put(isOfAll ? custom.word() : node, custom(custom, node)));
       }
       case Symptom.Absence unused -> {
         silence(visibility, probes);
-        if (runner.nodesTellHowTheyStand() && leavesTimeFor(patience)) {
+        if (runner.nodesReportStatus() && leavesTimeFor(patience)) {
           ofTargets(
               probes,
               visibility::showsAbsence,
@@ -229,16 +233,16 @@ final class EffectProbes {
         });
   }
 
-  private Probe<CustomFaults.Sight> own(CustomFault own, String node) {
+  private Probe<CustomFaults.Sight> custom(CustomFault custom, String node) {
     return new Probe<>(
-        () -> runner.own.look(own, node),
+        () -> runner.customFaults.look(custom, node),
         PlanRunner.APPLIED_WITHIN,
         (sight, unused) -> {
           if (sight == null) {
             return null;
           }
           if (sight.shows()) {
-            told = sight.detail();
+            confirmation = sight.detail();
           }
           return sight.shows() ? "" : sight.detail();
         });

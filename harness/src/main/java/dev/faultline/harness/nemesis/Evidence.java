@@ -176,7 +176,10 @@ final class Evidence {
           + (count == 0 ? "no message" : count == 1 ? "1 message" : count + " messages");
     }
     return switch (effect()) {
-      case EFFECTIVE -> effects.told().isEmpty() ? "seen by " + asked + " probes" : effects.told();
+      case EFFECTIVE ->
+          effects.confirmation().isEmpty()
+              ? "seen by " + asked + " probes"
+              : effects.confirmation();
       case PENDING -> "";
       case SKIPPED ->
           !effects.hindrances().isEmpty()

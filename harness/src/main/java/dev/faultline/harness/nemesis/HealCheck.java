@@ -69,7 +69,7 @@ final class HealCheck {
               () -> cluster.condition(node).thenApply(NodeCondition.RUNNING::equals),
               visibility -> exited.contains(node) || !visibility.runs(node)));
     }
-    for (String node : new TreeSet<>(runner.nodesTellHowTheyStand() ? cables : Set.of())) {
+    for (String node : new TreeSet<>(runner.nodesReportStatus() ? cables : Set.of())) {
       subjects.add(
           new Subject(
               node + " does not say how it stands",

@@ -53,7 +53,7 @@ public final class PlanRunner {
   // Shared by all steps.
   final Scheduler loop;
   final Cluster cluster;
-  final CustomFaults own;
+  final CustomFaults customFaults;
   final FaultLog log;
   final LeaderFinder leaders;
   final ClusterReconciler reconciler;
@@ -76,7 +76,7 @@ public final class PlanRunner {
   private final FaultPlan plan;
   private final LeaderFinder.Watch watch;
   private final Map<String, StepRun> runs = new LinkedHashMap<>();
-  private final List<FaultStep> expectant = new ArrayList<>();
+  private final List<FaultStep> awaitingTrigger = new ArrayList<>();
   private final List<Scheduler.Timer> timers = new ArrayList<>();
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActs = List.of();
@@ -91,17 +91,17 @@ public final class PlanRunner {
   /**
    * Creates a runner.
    *
-   * @param own the custom faults that the cluster's system and plugins provide
+   * @param customFaults the custom faults that the cluster's system and plugins provide
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support the plan
    */
   public PlanRunner(
-      Scheduler loop, Cluster cluster, CustomFaults own, FaultPlan plan, FaultLog log) {
+      Scheduler loop, Cluster cluster, CustomFaults customFaults, FaultPlan plan, FaultLog log) {
     plan.check(
         cluster.nodes(),
-        new SupportedFaults(cluster.nodes().size(), cluster.capabilities(), own.offers()));
+        new SupportedFaults(cluster.nodes().size(), cluster.capabilities(), customFaults.offers()));
     this.loop = loop;
     this.cluster = cluster;
-    this.own = own;
+    this.customFaults = customFaults;
     this.plan = plan;
     this.log = log;
     this.leaders = new LeaderFinder(this);
@@ -125,7 +125,7 @@ public final class PlanRunner {
       runs.put(step.id(), new StepRun(step, this));
       switch (step.trigger()) {
         case Trigger.At(Duration since) -> strikeAfter(step, since);
-        case Trigger.After unused -> expectant.add(step);
+        case Trigger.After unused -> awaitingTrigger.add(step);
       }
     }
     if (plan.waitsForLeaderChange()) {
@@ -195,7 +195,7 @@ public final class PlanRunner {
     stopped = true;
     watch.stop();
     timers.forEach(Scheduler.Timer::cancel);
-    expectant.clear();
+    awaitingTrigger.clear();
     runs.values().forEach(StepRun::abort);
     reconciler.clear(settled -> checkEverything(settled.errors()));
   }
@@ -222,9 +222,9 @@ public final class PlanRunner {
               List<String> troubles = new ArrayList<>(errors);
               troubles.addAll(missing);
               exited.stream().sorted().forEach(node -> troubles.add(node + " has exited"));
-              List<CompletableFuture<List<String>>> told = List.copyOf(awaitingHeal);
+              List<CompletableFuture<List<String>>> waiters = List.copyOf(awaitingHeal);
               awaitingHeal.clear();
-              told.forEach(waiter -> waiter.complete(List.copyOf(troubles)));
+              waiters.forEach(waiter -> waiter.complete(List.copyOf(troubles)));
             })
         .look();
   }
@@ -238,10 +238,10 @@ public final class PlanRunner {
 
   /** Schedules the steps that are triggered by {@code event}. */
   void observed(Trigger.Event event) {
-    for (FaultStep step : List.copyOf(expectant)) {
+    for (FaultStep step : List.copyOf(awaitingTrigger)) {
       if (step.trigger() instanceof Trigger.After(Trigger.Event awaited, Duration delay)
           && matches(awaited, event)) {
-        expectant.remove(step);
+        awaitingTrigger.remove(step);
         strikeAfter(step, delay);
       }
     }
@@ -271,7 +271,7 @@ public final class PlanRunner {
     observed(new Trigger.NodeRestarted(node));
   }
 
-  boolean nodesTellHowTheyStand() {
+  boolean nodesReportStatus() {
     return cluster.capabilities().contains(Capability.LEADER);
   }
 

@@ -103,7 +103,9 @@ final class TargetLookup {
       return;
     }
     Optional<OfferedFault> offer =
-        step.fault().kind() instanceof CustomFault own ? runner.own.offer(own) : Optional.empty();
+        step.fault().kind() instanceof CustomFault custom
+            ? runner.customFaults.offer(custom)
+            : Optional.empty();
     ActiveFault fault =
         step.fault()
             .resolve(step.id(), runner.cluster.nodes(), leader == null ? null : leader.node())

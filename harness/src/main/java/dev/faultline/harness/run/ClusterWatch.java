@@ -35,12 +35,12 @@ final class ClusterWatch {
    * The minimum number of polls before a timeout. If the harness itself was suspended, it must not
    * blame the system for the elapsed time.
    */
-  private static final int MIN_LOOKS = 10;
+  private static final int MIN_POLLS = 10;
 
   /** Systems without terms report 0 or 1 for every leader; see {@link NodeStatus#of}. */
   private static final long MAX_PLACEHOLDER_TERM = 1;
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  private static final Duration POLL_EVERY = Duration.ofMillis(200);
   private static final Duration ANSWER_WITHIN = Duration.ofMillis(1_500);
 
   private final Scheduler scheduler;
@@ -95,41 +95,41 @@ final class ClusterWatch {
   }
 
   /**
-   * Polls with {@code look} until {@code complaint} returns an empty string for the result, and
-   * completes with that result. After {@code patience} has elapsed, fails with a {@link
+   * Polls with {@code look} until {@code unmetCondition} returns an empty string for the result,
+   * and completes with that result. After {@code patience} has elapsed, fails with a {@link
    * TimeoutException} whose message is the last complaint.
    */
   <V> CompletionStage<V> until(
-      Supplier<CompletionStage<V>> look, Duration patience, Function<V, String> complaint) {
-    CompletableFuture<V> pleased = new CompletableFuture<>();
+      Supplier<CompletionStage<V>> look, Duration patience, Function<V, String> unmetCondition) {
+    CompletableFuture<V> satisfied = new CompletableFuture<>();
     long deadlineNanos = scheduler.nowNanos() + patience.toNanos();
-    lookUntil(look, deadlineNanos, 1, complaint, pleased);
-    return pleased;
+    pollUntil(look, deadlineNanos, 1, unmetCondition, satisfied);
+    return satisfied;
   }
 
-  private <V> void lookUntil(
+  private <V> void pollUntil(
       Supplier<CompletionStage<V>> look,
       long deadlineNanos,
-      int looks,
-      Function<V, String> complaint,
-      CompletableFuture<V> pleased) {
+      int polls,
+      Function<V, String> unmetCondition,
+      CompletableFuture<V> satisfied) {
     look.get()
         .thenAccept(view -> {
-          String wrong = complaint.apply(view);
-          if (wrong.isEmpty()) {
-            pleased.complete(view);
+          String unmet = unmetCondition.apply(view);
+          if (unmet.isEmpty()) {
+            satisfied.complete(view);
           } else if (abandoned != null) {
-            pleased.completeExceptionally(new CancellationException(abandoned));
-          } else if (scheduler.nowNanos() >= deadlineNanos && looks >= MIN_LOOKS) {
-            pleased.completeExceptionally(new TimeoutException(wrong));
+            satisfied.completeExceptionally(new CancellationException(abandoned));
+          } else if (scheduler.nowNanos() >= deadlineNanos && polls >= MIN_POLLS) {
+            satisfied.completeExceptionally(new TimeoutException(unmet));
           } else {
             scheduler.after(
-                LOOK_EVERY.toNanos(),
-                () -> lookUntil(look, deadlineNanos, looks + 1, complaint, pleased));
+                POLL_EVERY.toNanos(),
+                () -> pollUntil(look, deadlineNanos, polls + 1, unmetCondition, satisfied));
           }
         })
         .exceptionally(defect -> {
-          pleased.completeExceptionally(defect);
+          satisfied.completeExceptionally(defect);
           return null;
         });
   }
@@ -159,7 +159,7 @@ final class ClusterWatch {
         .whenComplete((view, unused) -> {
           view.statuses().forEach(status -> follow(status, onEnd));
           view.leader().ifPresent(found -> compare(found, view, onChange));
-          scheduler.after(LOOK_EVERY.toNanos(), () -> watchOnce(onChange, onEnd));
+          scheduler.after(POLL_EVERY.toNanos(), () -> watchOnce(onChange, onEnd));
         });
   }
 
@@ -235,7 +235,7 @@ final class ClusterWatch {
       return statuses.stream().mapToLong(NodeStatus::commitIndex).max().orElse(0);
     }
 
-    private List<NodeStatus> astray() {
+    private List<NodeStatus> notFollowing() {
       String leads = leader().map(NodeStatus::node).orElse("");
       return statuses.stream()
           .filter(status ->
@@ -258,11 +258,11 @@ final class ClusterWatch {
       }
       if (leader().isEmpty()) {
         missing.add("no node leads");
-      } else if (!astray().isEmpty()) {
+      } else if (!notFollowing().isEmpty()) {
         missing.add(
             leader().get().node()
                 + " leads, but not for "
-                + String.join(", ", astray().stream().map(NodeStatus::node).toList()));
+                + String.join(", ", notFollowing().stream().map(NodeStatus::node).toList()));
       }
       statuses.stream()
           .filter(status -> status.appliedIndex() < index)

@@ -37,7 +37,7 @@ final class FaultReporter implements FaultLog {
   private final Scheduler scheduler;
   private final Recorder recorder;
   private final Consumer<String> ledger;
-  private final Consumer<String> people;
+  private final Consumer<String> screen;
   private final Listener listener;
   private final HaltedNodes halted = new HaltedNodes();
   private final Map<String, String> active = new LinkedHashMap<>();
@@ -49,12 +49,12 @@ final class FaultReporter implements FaultLog {
       Scheduler scheduler,
       Recorder recorder,
       Consumer<String> ledger,
-      Consumer<String> people,
+      Consumer<String> screen,
       Listener listener) {
     this.scheduler = scheduler;
     this.recorder = recorder;
     this.ledger = ledger;
-    this.people = people;
+    this.screen = screen;
     this.listener = listener;
   }
 
@@ -107,7 +107,7 @@ final class FaultReporter implements FaultLog {
     halted.started(fault);
     active.put(fault.id(), words(fault));
     record("start", describe(fault));
-    people.accept("fault injected: " + words(fault));
+    screen.accept("fault injected: " + words(fault));
   }
 
   @Override
@@ -124,7 +124,7 @@ final class FaultReporter implements FaultLog {
     record(
         "stop",
         fault.equals(probed) ? value : value.with(FaultWindows.KEPT_ANSWERING, Json.of(true)));
-    people.accept(outcome(fault));
+    screen.accept(outcome(fault));
   }
 
   @Override
@@ -139,7 +139,7 @@ final class FaultReporter implements FaultLog {
 
   @Override
   public void trouble(String what) {
-    people.accept("fault " + what);
+    screen.accept("fault " + what);
   }
 
   private void record(String f, Json.Obj value) {

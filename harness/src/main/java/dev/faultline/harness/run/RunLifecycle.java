@@ -47,7 +47,7 @@ final class RunLifecycle {
    */
   private static final Duration FIRST_SUCCESS_WITHIN = Duration.ofSeconds(10);
 
-  private static final Duration LOOK_FOR_SUCCESS_EVERY = Duration.ofMillis(50);
+  private static final Duration POLL_FOR_SUCCESS_EVERY = Duration.ofMillis(50);
 
   /** How long the clients continue after the cluster has recovered. */
   private static final Duration LOAD_AFTER_RECOVERY = Duration.ofSeconds(1);
@@ -61,7 +61,7 @@ final class RunLifecycle {
    * How long to wait for the cluster to report an exit and its cause, before recording the exit
    * that the nemesis observed.
    */
-  private static final Duration TOLD_WITHIN = Duration.ofSeconds(2);
+  private static final Duration EXIT_REPORTED_WITHIN = Duration.ofSeconds(2);
 
   private final RunRequest request;
   private final Scheduler scheduler;
@@ -79,7 +79,7 @@ final class RunLifecycle {
   private final @Nullable CommandLoad commands;
 
   private final Set<String> exited = new LinkedHashSet<>();
-  private final Map<EventType, Long> ends = new EnumMap<>(EventType.class);
+  private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
   private boolean recovered;
   private boolean stopped;
   private long mainStartNanos;
@@ -91,7 +91,7 @@ final class RunLifecycle {
       RunRequest request,
       Scheduler scheduler,
       Cluster cluster,
-      CustomFaults own,
+      CustomFaults customFaults,
       ClientFactory clients,
       ClientFactory patientClients,
       Recorder recorder,
@@ -104,7 +104,7 @@ final class RunLifecycle {
     this.recorder =
         event -> {
           if (!event.isNemesis()) {
-            ends.merge(event.type(), 1L, Long::sum);
+            completions.merge(event.type(), 1L, Long::sum);
           }
           recorder.record(event);
         };
@@ -119,7 +119,8 @@ final class RunLifecycle {
             ClientLoad.operationDeadline(request.scenario()),
             request.workload().probe());
     this.faults =
-        new FaultReporter(scheduler, this.recorder, environment::note, this::tell, new Faults());
+        new FaultReporter(
+            scheduler, this.recorder, environment::note, this::announce, new Faults());
     this.load =
         new ClientLoad(
             request,
@@ -134,7 +135,7 @@ final class RunLifecycle {
                   faults.observe(finished);
                 }
                 : recovery::observe);
-    this.nemesis = new PlanRunner(scheduler, cluster, own, request.plan(), faults);
+    this.nemesis = new PlanRunner(scheduler, cluster, customFaults, request.plan(), faults);
     if (request.scenario().faults().wipeOnRestart()) {
       nemesis.wipeOnRestart();
     }
@@ -145,7 +146,7 @@ final class RunLifecycle {
                 scheduler,
                 request.scenario().seed().fork("commands").random(),
                 this.recorder,
-                this::tell,
+                this::announce,
                 this::stopNow)
             : null;
   }
@@ -221,7 +222,7 @@ final class RunLifecycle {
    */
   private void foundExited(String node) {
     scheduler.after(
-        TOLD_WITHIN.toNanos(),
+        EXIT_REPORTED_WITHIN.toNanos(),
         () -> {
           if (!stopped) {
             noteExit(new NodeExit(node, UNKNOWN_EXIT_CODE));
@@ -233,7 +234,7 @@ final class RunLifecycle {
     if (over || !exited.add(exit.node())) {
       return;
     }
-    tell("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
+    announce("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
     // After a failure of Faultline or the machine, an exit is no evidence against the system.
     faults.failedRemoval().ifPresent(why -> stopNow(exit.node() + " exited after " + why));
     if (!stopped) {
@@ -272,18 +273,19 @@ final class RunLifecycle {
     CompletableFuture<?> clients =
         load.begin().toCompletableFuture(); // Completes if the run is stopped.
     CompletableFuture<@Nullable Void> over = new CompletableFuture<>();
-    strikeAfterSuccess(scheduler.nowNanos() + FIRST_SUCCESS_WITHIN.toNanos(), clients, over);
+    startFaultsAfterSuccess(scheduler.nowNanos() + FIRST_SUCCESS_WITHIN.toNanos(), clients, over);
     return CompletableFuture.anyOf(clients, over);
   }
 
-  private void strikeAfterSuccess(
+  private void startFaultsAfterSuccess(
       long deadlineNanos, Future<?> clients, CompletableFuture<@Nullable Void> over) {
     if (clients.isDone()) {
       return;
     }
-    if (!ends.containsKey(EventType.OK) && scheduler.nowNanos() < deadlineNanos) {
+    if (!completions.containsKey(EventType.OK) && scheduler.nowNanos() < deadlineNanos) {
       scheduler.after(
-          LOOK_FOR_SUCCESS_EVERY.toNanos(), () -> strikeAfterSuccess(deadlineNanos, clients, over));
+          POLL_FOR_SUCCESS_EVERY.toNanos(),
+          () -> startFaultsAfterSuccess(deadlineNanos, clients, over));
       return;
     }
     var unused = nemesis.begin();
@@ -300,7 +302,7 @@ final class RunLifecycle {
         .handle((failures, failure) -> {
           List<String> left =
               failure == null ? failures : List.of(String.valueOf(failure.getMessage()));
-          left.forEach(this::tell);
+          left.forEach(this::announce);
           if (failure != null || !nemesis.failedActs().isEmpty()) {
             // The system is not to blame if it cannot recover from a fault that is still active.
             stopNow("not everything could be healed: " + left.getFirst());
@@ -334,7 +336,7 @@ final class RunLifecycle {
             recorder.record(
                 NemesisEvents.unrecovered(
                     now, missing, doubt, lateNanos, environment.tasksPerProcessor()));
-            tell("the cluster did not recover: " + missing);
+            announce("the cluster did not recover: " + missing);
           }
           return null;
         });
@@ -385,14 +387,14 @@ final class RunLifecycle {
   private void newLeader(NodeStatus leader) {
     long now = scheduler.nowNanos();
     recorder.record(NemesisEvents.leader(now, leader.node(), leader.term()));
-    tell(describe(leader));
+    announce(describe(leader));
   }
 
   private String describe(NodeStatus leader) {
     return leader.node() + " is leader" + (watch.lacksTerms() ? "" : " in term " + leader.term());
   }
 
-  private void tell(String what) {
+  private void announce(String what) {
     listener.event(Duration.ofNanos(scheduler.nowNanos() - mainStartNanos), what);
   }
 
@@ -405,9 +407,9 @@ final class RunLifecycle {
             Duration.ofNanos(scheduler.nowNanos() - mainStartNanos),
             request.scenario().load().duration(),
             new OutcomeCounts(
-                ends.getOrDefault(EventType.OK, 0L),
-                ends.getOrDefault(EventType.FAIL, 0L),
-                ends.getOrDefault(EventType.INFO, 0L)),
+                completions.getOrDefault(EventType.OK, 0L),
+                completions.getOrDefault(EventType.FAIL, 0L),
+                completions.getOrDefault(EventType.INFO, 0L)),
             faults.active(),
             watch.leader().map(this::describe).orElse("no known leader")));
     scheduler.after(PROGRESS_EVERY.toNanos(), this::showProgress);

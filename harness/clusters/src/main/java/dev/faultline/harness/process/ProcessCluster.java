@@ -60,7 +60,7 @@ public final class ProcessCluster {
     try {
       Map<String, InetSocketAddress> clients = addresses(layout.nodes(), ports);
       Map<String, InetSocketAddress> metrics = addresses(layout.nodes(), ports);
-      Map<String, NodeAddresses> told = new LinkedHashMap<>();
+      Map<String, NodeAddresses> configured = new LinkedHashMap<>();
       Map<String, NodeProcess> processes = new LinkedHashMap<>();
       for (String node : layout.nodes()) {
         InetSocketAddress client = Objects.requireNonNull(clients.get(node));
@@ -79,7 +79,7 @@ public final class ProcessCluster {
                         disk.place().toString(),
                         clients)
                     .withMorePorts(more));
-        told.put(node, addresses);
+        configured.put(node, addresses);
         processes.put(
             node,
             new NodeProcess(
@@ -100,9 +100,9 @@ public final class ProcessCluster {
               clients,
               metrics,
               KILLED_WITHIN.plusSeconds(NodeProcess.graceSeconds()),
-              () -> takeAway(processes, disks, ledger)),
+              () -> tearDown(processes, disks, ledger)),
           processes,
-          told);
+          configured);
     } catch (IOException | EnvironmentException | RuntimeException e) {
       links.close();
       disks.close();
@@ -165,7 +165,7 @@ public final class ProcessCluster {
   }
 
   /** Kills the nodes that did not shut down gracefully, and unmounts the disks. */
-  private static void takeAway(
+  private static void tearDown(
       Map<String, NodeProcess> processes, ClusterDisks disks, RunLedger ledger) throws IOException {
     try (Closer all = Closer.create()) {
       processes.values().forEach(process -> all.register(process::kill));

@@ -88,11 +88,12 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
     boolean compared =
         operation instanceof Operation.CompareAndSet
             && (refused.contains(status) || missing.contains(status));
-    String said = "HTTP " + status + " " + firstLine(answer.body());
+    String message = "HTTP " + status + " " + firstLine(answer.body());
     return compared
-        ? new Outcome.Fail(new OperationError(OperationError.COMPARE_FAILED, said.strip(), true))
+        ? new Outcome.Fail(new OperationError(OperationError.COMPARE_FAILED, message.strip(), true))
         : BlockingClients.ended(
-            operation, new OperationError("http-" + status, said.strip(), failed.contains(status)));
+            operation,
+            new OperationError("http-" + status, message.strip(), failed.contains(status)));
   }
 
   private static String firstLine(String body) {

@@ -70,8 +70,8 @@ sealed interface FaultAct {
    */
   static FaultAct read(
       YamlNode.Mapping fault, String key, FileTemplates templates, Path here, boolean isForAny) {
-    List<YamlNode.Text> said = fault.list(key);
-    if (said.size() == 1 && fault.value(key).orElseThrow() instanceof YamlNode.Text text) {
+    List<YamlNode.Text> texts = fault.list(key);
+    if (texts.size() == 1 && fault.value(key).orElseThrow() instanceof YamlNode.Text text) {
       Matcher request = OfRequest.FORM.matcher(text.value().strip());
       if (request.matches()) {
         List<Template> parts =
@@ -85,7 +85,7 @@ sealed interface FaultAct {
       }
       return new OfCommand(true, templates.ofProgram(List.of(text), HANDLES), here);
     }
-    return new OfCommand(false, templates.ofProgram(FileTemplates.located(said), HANDLES), here);
+    return new OfCommand(false, templates.ofProgram(FileTemplates.located(texts), HANDLES), here);
   }
 
   /**

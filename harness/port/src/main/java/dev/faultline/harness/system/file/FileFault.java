@@ -63,16 +63,16 @@ record FileFault(
   /** Parses the {@code faults} section of {@code system}. */
   static List<FileFault> all(YamlNode.Mapping system, FileTemplates templates, Path here) {
     List<FileFault> faults = new ArrayList<>();
-    for (Map.Entry<String, YamlNode.Entry> said :
+    for (Map.Entry<String, YamlNode.Entry> entry :
         system.within("faults", List.of()).entries().entrySet()) {
-      String name = said.getKey();
+      String name = entry.getKey();
       if (!CustomFault.isName(name) || name.contains(".")) {
         throw new UserError(
-            said.getValue().where(),
+            entry.getValue().where(),
             "'%s' is not a valid fault name; use lowercase letters, digits and hyphens, and avoid the built-in names in 'list faults'"
                 .formatted(name));
       }
-      faults.add(read(name, said.getValue().value().mapping("a fault", KEYS), templates, here));
+      faults.add(read(name, entry.getValue().value().mapping("a fault", KEYS), templates, here));
     }
     return faults;
   }
