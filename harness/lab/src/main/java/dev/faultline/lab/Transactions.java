@@ -39,7 +39,7 @@ final class Transactions implements SimulatedObject {
   }
 
   private static final int KEYS = 10;
-  private static final int LONGEST = 4;
+  private static final int MAX_STEPS = 4;
   private static final int MAX_LAG = 4;
   private static final int FAILS_ONE_IN = 50;
   private static final int WRITES_PER_KEY = 256;
@@ -92,7 +92,7 @@ final class Transactions implements SimulatedObject {
       return torn();
     }
     List<Step> steps = new ArrayList<>();
-    for (int left = 1 + random.nextInt(LONGEST); left > 0; left--) {
+    for (int left = 1 + random.nextInt(MAX_STEPS); left > 0; left--) {
       int place = Math.min(KEYS - 1, Long.numberOfTrailingZeros(random.nextLong()));
       Key key = window[place];
       Json written = random.nextBoolean() ? Json.of(++key.handedOut) : null;
@@ -173,8 +173,8 @@ final class Transactions implements SimulatedObject {
         };
     List<Json> seen = new ArrayList<>(values.subList(0, count));
     before.stream()
-        .filter(own -> own.written != null && own.key == step.key)
-        .forEach(own -> seen.add(own.written));
+        .filter(earlier -> earlier.written != null && earlier.key == step.key)
+        .forEach(earlier -> seen.add(earlier.written));
     return workload == Workload.APPEND
         ? new Json.Array(seen)
         : seen.isEmpty() ? Json.NULL : seen.getLast();

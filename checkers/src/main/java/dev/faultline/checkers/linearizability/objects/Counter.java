@@ -71,19 +71,19 @@ public record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgori
         call.argument() instanceof Json.Int(long amount) && !isReadOnly(call)
             ? state + amount
             : state;
-    return tells(call) && !sum(call).equals(Json.of(next)) ? null : (Long) next;
+    return revealsSum(call) && !sum(call).equals(Json.of(next)) ? null : (Long) next;
   }
 
   /** Returns whether the result of {@code call} reveals the counter's value. */
-  boolean tells(Call call) {
+  boolean revealsSum(Call call) {
     return call.answer() == Call.Answer.OK
         && (!call.f().equals(ADD)
             || (answer != Answer.NOTHING && call.result() instanceof Json.Int));
   }
 
   /**
-   * Returns the counter's value after {@code call}, whose result must {@linkplain #tells reveal}
-   * it.
+   * Returns the counter's value after {@code call}, whose result must {@linkplain #revealsSum
+   * reveal} it.
    */
   Json sum(Call call) {
     return call.f().equals(ADD)
@@ -106,7 +106,7 @@ public record Counter(Answer answer) implements BuiltInModel<Long>, ObjectAlgori
 
   @Override
   public boolean isBlind(Call call) {
-    return call.f().equals(ADD) && !tells(call);
+    return call.f().equals(ADD) && !revealsSum(call);
   }
 
   @Override

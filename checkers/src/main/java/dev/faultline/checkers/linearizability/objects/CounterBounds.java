@@ -81,7 +81,7 @@ final class CounterBounds {
         }
         sum += amount;
       }
-      if (counter.tells(call)) {
+      if (counter.revealsSum(call)) {
         if (!(counter.sum(call) instanceof Json.Int(long value))
             || value < -MAX_SUM
             || value > MAX_SUM) {

@@ -38,7 +38,7 @@ final class HostDisk {
   }
 
   /** Registers a start of the node. The result tells whether a disk fault caused its exit. */
-  synchronized BooleanSupplier nodeBegins() throws IOException {
+  synchronized BooleanSupplier onNodeStart() throws IOException {
     String life = ask(Request.BEGINS, "");
     Process agentAtStart = agent;
     return () -> causedExit(agentAtStart, life);
@@ -57,7 +57,7 @@ final class HostDisk {
   }
 
   /** Reports that the node is down, so that unsynced writes can be discarded. */
-  synchronized void nodeIsGone() throws IOException {
+  synchronized void onNodeExit() throws IOException {
     ask(Request.IS_GONE, "");
   }
 

@@ -133,7 +133,7 @@ final class HostNode implements ClusterNode {
     follow();
     rotateAssertions();
     Life last = life;
-    Life next = new Life(disk == null ? () -> false : disk.nodeBegins());
+    Life next = new Life(disk == null ? () -> false : disk.onNodeStart());
     String ended = host.ask(words.toArray(String[]::new));
     // If the node was already running, its current incarnation continues.
     if (!ended.equals("running")) {
@@ -205,7 +205,7 @@ final class HostNode implements ClusterNode {
     if (!isDown()) {
       exited(current, host.ask("kill_node"));
       if (disk != null) {
-        disk.nodeIsGone();
+        disk.onNodeExit();
       }
     }
     current.settle();

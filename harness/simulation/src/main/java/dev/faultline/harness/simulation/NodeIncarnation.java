@@ -118,7 +118,7 @@ final class NodeIncarnation implements SimulatedMachine {
     scheduler.nowNanos(); // Throws if the simulation has abandoned this thread.
     cluster.acting.lazySet(null);
     end = broken == null ? end : broken;
-    if (end instanceof Blackouts.PowerFailure failure && host.lives(this)) {
+    if (end instanceof CrashAfterWrite.PowerFailure failure && host.lives(this)) {
       cluster.blackouts.strike(host, failure);
     } else if (end != null && host.lives(this)) {
       host.endedBy(end);

@@ -85,15 +85,15 @@ public final class SimulatedCluster extends VirtualCluster {
   private final Map<String, Throwable> deaths = new HashMap<>();
   private final CoveragePoints moments = new CoveragePoints();
   private final SimulatedMembers members;
-  private final Coups coups;
+  private final LeaderChurn coups;
 
   private @Nullable QuorumLivenessCheck trial;
   private @Nullable SimulatedHost isolated;
 
   // State shared by the hosts.
   final RandomGenerator random;
-  final Ambush ambush;
-  final Blackouts blackouts;
+  final TargetedFaults ambush;
+  final CrashAfterWrite blackouts;
   final Invariants promises = new Invariants();
   final Draws draws = new Draws();
 
@@ -126,9 +126,9 @@ public final class SimulatedCluster extends VirtualCluster {
     this.random = random;
     this.world = world;
     this.watch = watch;
-    this.ambush = new Ambush(this, options.electionTimeout());
-    this.blackouts = new Blackouts(this);
-    this.coups = new Coups(this, options.electionTimeout());
+    this.ambush = new TargetedFaults(this, options.electionTimeout());
+    this.blackouts = new CrashAfterWrite(this);
+    this.coups = new LeaderChurn(this, options.electionTimeout());
     nodes.forEach(node -> hosts.put(node, new SimulatedHost(node, this, world.calm())));
     this.members = new SimulatedMembers(this, system, world, options.electionTimeout());
   }

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  * <p>The target is, with equal probability, the node that reached the coverage point, the leader,
  * or a random node. An old leader may return just as its successor is paused.
  */
-final class Ambush {
+final class TargetedFaults {
 
   private static final int POWER_ONE_IN = 4;
   private static final int ONLY_DEAF_ONE_IN = 3;
@@ -48,7 +48,7 @@ final class Ambush {
   /** Whether the next isolated leader is also paused. This alternates. */
   private boolean sleeps;
 
-  Ambush(SimulatedCluster cluster, Duration electionTimeout) {
+  TargetedFaults(SimulatedCluster cluster, Duration electionTimeout) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
     this.random = cluster.random;

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * survives. Rare kinds of change trigger it more often, because a log is written constantly, but
  * the files that recovery depends on rarely are.
  */
-final class Blackouts {
+final class CrashAfterWrite {
 
   /** Thrown to abort the current task of a node whose machine has lost power. */
   static final class PowerFailure extends Error {
@@ -37,7 +37,7 @@ final class Blackouts {
   private final RandomGenerator random;
   private final Map<String, Integer> changes = new HashMap<>(); // Never iterated.
 
-  Blackouts(SimulatedCluster cluster) {
+  CrashAfterWrite(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.random = cluster.random;
   }

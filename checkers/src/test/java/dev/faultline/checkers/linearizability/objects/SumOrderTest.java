@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the sums tell that additions are answered with, also where some answers were lost. */
-class ToldSumsTest {
+class SumOrderTest {
 
   private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 2_000);
   private static final Counter COUNTER = new Counter(Answer.SUM_AFTER);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The cluster is then left alone for several election timeouts, so that clients get responses.
  */
-final class Coups {
+final class LeaderChurn {
 
   private static final int MAX_IN_A_ROW = 5;
 
@@ -39,7 +39,7 @@ final class Coups {
   private final long electionNanos;
   private Scheduler.@Nullable Timer next;
 
-  Coups(SimulatedCluster cluster, Duration electionTimeout) {
+  LeaderChurn(SimulatedCluster cluster, Duration electionTimeout) {
     this.cluster = cluster;
     this.scheduler = cluster.scheduler;
     this.random = cluster.random;

@@ -18,7 +18,7 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that are hit when they have just reached a rare moment, or have just been elected. */
-class AmbushTest {
+class TargetedFaultsTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
   private static final String REPLACED = "a leader went on after a pause while another one led";
