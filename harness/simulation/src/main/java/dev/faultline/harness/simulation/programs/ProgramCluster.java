@@ -381,6 +381,7 @@ public final class ProgramCluster extends VirtualCluster {
           () -> {
             node.kill();
             node.isReplaced = true;
+            node.machine.close(); // No power loss may bring the old files back.
             FileTree.empty(Path.of(node.addresses.dataDirectory()));
           });
     }
@@ -593,6 +594,7 @@ public final class ProgramCluster extends VirtualCluster {
         closer.register(linuxMachines::close);
       }
       closer.register(clientHost::close);
+      nodes.values().forEach(node -> closer.register(node.machine::close));
       List.copyOf(nodes.values()).reversed().forEach(node -> closer.register(node::kill));
     }
   }
