@@ -95,7 +95,7 @@ class NodeDiskIT {
   }
 
   @Test
-  void programsUseItLikeAnyOther() throws IOException, InterruptedException {
+  void supportsOrdinaryFileOperations() throws IOException, InterruptedException {
     Path script = directory.resolve("use.sh");
     Files.writeString(
         script,
@@ -131,13 +131,13 @@ class NodeDiskIT {
                 directory.resolve("a node").toString())
             .redirectErrorStream(true)
             .start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).describedAs(said).isZero();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).describedAs(output).isZero();
   }
 
   /** Databases put there the sockets at which programs on the same machine find them. */
   @Test
-  void aSocketCanBeThere() throws IOException {
+  void supportsUnixSockets() throws IOException {
     Path place = disk.place().resolve("socket");
     UnixDomainSocketAddress address = UnixDomainSocketAddress.of(place);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
@@ -169,7 +169,7 @@ class NodeDiskIT {
   }
 
   @Test
-  void aForgetfulDiskLosesWhatWasNotSyncedOnceTheNodeIsGone() throws IOException {
+  void aPowerLossUndoesUnsyncedWritesOnceTheNodeIsDown() throws IOException {
     write("log", "first,", 0, true);
     write("log", "second,", 6, false);
     write("page", "a".repeat(10_000), 0, true);
@@ -275,7 +275,7 @@ class NodeDiskIT {
 
   /** A node that finds its configuration empty does not come back, and seems to be broken. */
   @Test
-  void filesThatASystemBringsOutliveAPowerCut() throws IOException {
+  void theInitialFilesOfASystemSurviveAPowerLoss() throws IOException {
     SystemUnderTest system =
         new JavaSystem(NodeDiskIT.class) {
           @Override
@@ -305,7 +305,7 @@ class NodeDiskIT {
   }
 
   @Test
-  void aFullDiskTakesNothingMoreAndIsToBlame() throws IOException {
+  void aFullDiskRejectsWritesAndExcusesAnExit() throws IOException {
     BooleanSupplier isToBlame = disk.nodeBegins();
     write("log", "first", 0, true);
     become(new DiskState(NONE, true, false, false), true);
@@ -322,7 +322,7 @@ class NodeDiskIT {
   }
 
   @Test
-  void aFailingDiskEndsSyncsWithAnErrorAndHasNothingSynced() throws IOException {
+  void aFailedSyncReturnsEioAndMakesNothingDurable() throws IOException {
     write("log", "", 0, true);
     become(new DiskState(NONE, false, true, false), true);
     assertThat(disk.tryOut(true).failing()).isTrue();
@@ -334,7 +334,7 @@ class NodeDiskIT {
   }
 
   @Test
-  void aSlowDiskTakesItsTimeToSyncAndDoesOtherThingsMeanwhile() throws Exception {
+  void aSlowSyncDoesNotBlockOtherRequests() throws Exception {
     Duration delay = Duration.ofMillis(700);
     become(new DiskState(delay, false, false, false), true);
     Thread sync =
@@ -352,7 +352,7 @@ class NodeDiskIT {
   }
 
   @Test
-  void onlyADiskWhoseNodeIsDownIsSeenToForget() throws IOException {
+  void theProbeSeesLostWritesOnlyWhileTheNodeIsDown() throws IOException {
     become(new DiskState(NONE, false, false, true), false);
     assertThat(disk.tryOut(true).forgetful()).isFalse();
     assertThat(disk.tryOut(false).forgetful()).isTrue();
@@ -361,7 +361,7 @@ class NodeDiskIT {
   }
 
   @Test
-  void aDiskThatWasLeftIsUnmountedAndItsDataStay() throws IOException {
+  void anOrphanedDiskIsUnmountedAndKeepsItsData() throws IOException {
     write("log", "first", 0, true);
     DiskSweeper sweeper = new DiskSweeper();
     List<String> words = List.of(disk.place().toString().split(" ", -1));

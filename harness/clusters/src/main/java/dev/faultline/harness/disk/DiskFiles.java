@@ -78,7 +78,7 @@ final class DiskFiles {
    * When the node's current incarnation last received an injected error; holds null if it never
    * has.
    */
-  private AtomicReference<Long> refusedNanos = new AtomicReference<>();
+  private AtomicReference<Long> lastErrorNanos = new AtomicReference<>();
 
   private final RandomGenerator random;
 
@@ -117,8 +117,8 @@ final class DiskFiles {
   /**
    * Returns whether the node received an injected error within the last {@code nanos} nanoseconds.
    */
-  synchronized boolean hasRefusedWithin(long nanos) {
-    Long last = refusedNanos.get();
+  synchronized boolean hasReturnedErrorWithin(long nanos) {
+    Long last = lastErrorNanos.get();
     return last != null && System.nanoTime() - last < nanos;
   }
 
@@ -126,14 +126,14 @@ final class DiskFiles {
    * Starts a new incarnation of the node. The returned supplier reports whether that incarnation
    * has received an injected error. The files that the harness has set up become durable.
    */
-  synchronized BooleanSupplier beginLife() throws IOException {
+  synchronized BooleanSupplier beginIncarnation() throws IOException {
     if (isBeingSetUp) {
       model.syncAll();
       isBeingSetUp = false;
     }
-    AtomicReference<Long> inThisLife = new AtomicReference<>();
-    refusedNanos = inThisLife;
-    return () -> inThisLife.get() != null;
+    AtomicReference<Long> ofIncarnation = new AtomicReference<>();
+    lastErrorNanos = ofIncarnation;
+    return () -> ofIncarnation.get() != null;
   }
 
   /** Makes the erasure of the disk durable, so that no power loss brings the old files back. */
@@ -174,7 +174,7 @@ final class DiskFiles {
     Files.setAttribute(file.path(), MODE, mode & 07777);
   }
 
-  static void setChanged(DiskFile file, FileTime changed) throws IOException {
+  static void setModifiedTime(DiskFile file, FileTime changed) throws IOException {
     Files.getFileAttributeView(file.path(), BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
         .setTimes(changed, null, null);
   }
@@ -203,7 +203,7 @@ final class DiskFiles {
 
   /** Announces the creation of an entry, and returns its path in the backing directory. */
   private Path beforeCreate(DiskFile directory, String name) throws IOException {
-    requireRoom(name);
+    requireSpace(name);
     Path path = directory.path().resolve(name);
     if (!name.equals(PROBE)) {
       model.beforeCreate(path);
@@ -308,7 +308,7 @@ final class DiskFiles {
   }
 
   void write(DiskFile file, ByteBuffer data, long position) throws IOException {
-    requireRoom(file.name());
+    requireSpace(file.name());
     if (!file.isDeleted()) {
       modelOf(file).beforeWrite(file.path(), position, data.remaining());
     }
@@ -324,7 +324,7 @@ final class DiskFiles {
 
   /** Extends the file to at least {@code bytes}, as fallocate(2) does. */
   void reserve(DiskFile file, long bytes) throws IOException {
-    requireRoom(file.name());
+    requireSpace(file.name());
     if (bytes > file.size()) {
       resize(file, bytes);
     }
@@ -342,7 +342,7 @@ final class DiskFiles {
     CrashModel.Sync sync = modelOf(file).beginSync(file.path(), file.inode);
     if (state.failing()) {
       modelOf(file).fail(sync);
-      throw refusal(file.name(), ErrorNumber.INPUT_OUTPUT);
+      throw injectedError(file.name(), ErrorNumber.EIO);
     }
     modelOf(file).complete(sync);
   }
@@ -351,17 +351,17 @@ final class DiskFiles {
    * Throws ENOSPC if the disk is full. A full disk rejects even writes that overwrite existing
    * data.
    */
-  private void requireRoom(String name) {
+  private void requireSpace(String name) {
     if (state.full()) {
-      throw refusal(name, ErrorNumber.NO_SPACE);
+      throw injectedError(name, ErrorNumber.ENOSPC);
     }
   }
 
-  private LastErrorException refusal(String name, int why) {
+  private LastErrorException injectedError(String name, int errno) {
     if (!name.equals(PROBE)) {
-      refusedNanos.set(System.nanoTime());
+      lastErrorNanos.set(System.nanoTime());
     }
-    return new LastErrorException(why);
+    return new LastErrorException(errno);
   }
 
   /** Keeps the node's files as they are, and deletes those of the harness. */

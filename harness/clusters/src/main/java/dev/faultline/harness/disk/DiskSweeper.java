@@ -29,11 +29,11 @@ public final class DiskSweeper implements Sweeper {
     if (!isMounted(place)) {
       return List.of();
     }
-    takeAway(place);
+    unmountAndDelete(place);
     return List.of("disk " + place);
   }
 
-  static void takeAway(Path place) throws IOException {
+  static void unmountAndDelete(Path place) throws IOException {
     if (isMounted(place)) {
       FuseMount.unmount(place);
     }

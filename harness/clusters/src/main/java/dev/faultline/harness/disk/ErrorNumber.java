@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class ErrorNumber {
 
-  static final int INPUT_OUTPUT = 5;
-  static final int NO_SPACE = 28;
-  static final int NOT_SUPPORTED = 95;
+  static final int EIO = 5;
+  static final int ENOSPC = 28;
+  static final int EOPNOTSUPP = 95;
 
-  private static final int NOT_IMPLEMENTED = 38;
+  private static final int ENOSYS = 38;
   private static final int LAST = 133;
 
   private static final Map<String, Integer> BY_TEXT = byText();
@@ -44,13 +44,13 @@ final class ErrorNumber {
       case FileAlreadyExistsException unused -> 17;
       case NotLinkException unused -> 22;
       case DirectoryNotEmptyException unused -> 39;
-      case UnsupportedOperationException unused -> NOT_IMPLEMENTED;
-      case FileSystemException told -> of(told.getReason());
+      case UnsupportedOperationException unused -> ENOSYS;
+      case FileSystemException failure -> of(failure.getReason());
       default -> of(error.getMessage());
     };
   }
 
   private static int of(@Nullable String text) {
-    return text == null ? INPUT_OUTPUT : BY_TEXT.getOrDefault(text, INPUT_OUTPUT);
+    return text == null ? EIO : BY_TEXT.getOrDefault(text, EIO);
   }
 }

@@ -57,8 +57,8 @@ final class FuseServer implements Runnable {
   private static final int BATCH_FORGET = 42;
   private static final int FALLOCATE = 43;
 
-  private static final int MAX_WRITTEN = 128 * 1024;
-  private static final int BUFFER_BYTES = MAX_WRITTEN + 4096;
+  private static final int MAX_WRITE = 128 * 1024;
+  private static final int BUFFER_BYTES = MAX_WRITE + 4096;
   private static final int BLOCK_BYTES = 4096;
   private static final long NANOS = 1_000_000_000;
 
@@ -70,12 +70,12 @@ final class FuseServer implements Runnable {
   private static final int USER = 24;
   private static final int BODY = 40;
 
-  private static final int ANSWER_HEADER = 16;
-  private static final int MODE_IS_SET = 1;
-  private static final int SIZE_IS_SET = 1 << 3;
-  private static final int CHANGE_TIME_IS_SET = 1 << 5;
-  private static final int KEEP_SIZE = 1;
-  private static final int PUNCH_HOLE = 2;
+  private static final int OUT_HEADER_BYTES = 16;
+  private static final int FATTR_MODE = 1;
+  private static final int FATTR_SIZE = 1 << 3;
+  private static final int FATTR_MTIME = 1 << 5;
+  private static final int FALLOC_FL_KEEP_SIZE = 1;
+  private static final int FALLOC_FL_PUNCH_HOLE = 2;
 
   private final FuseMount mount;
   private final DiskFiles files;
@@ -97,13 +97,13 @@ final class FuseServer implements Runnable {
       ByteBuffer out = answer.getByteBuffer(0, BUFFER_BYTES).order(ByteOrder.nativeOrder());
       for (int length; (length = mount.receive(request, BUFFER_BYTES)) >= 0; ) {
         in.clear().limit(length);
-        out.clear().position(ANSWER_HEADER);
+        out.clear().position(OUT_HEADER_BYTES);
         switch (in.getInt(OPCODE)) {
           case FORGET, BATCH_FORGET, INTERRUPT -> {} // These requests take no reply.
           case FSYNC, FSYNCDIR -> sync(in.getLong(FILE), in.getLong(UNIQUE));
           default -> {
             int error = perform(() -> answer(in, out));
-            send(answer, error == 0 ? out.position() : ANSWER_HEADER, error, in.getLong(UNIQUE));
+            send(answer, error == 0 ? out.position() : OUT_HEADER_BYTES, error, in.getLong(UNIQUE));
           }
         }
       }
@@ -117,8 +117,8 @@ final class FuseServer implements Runnable {
     Runnable sync =
         () -> {
           int error = perform(() -> files.sync(files.file(file)));
-          try (Memory answer = new Memory(ANSWER_HEADER)) {
-            send(answer, ANSWER_HEADER, error, unique);
+          try (Memory answer = new Memory(OUT_HEADER_BYTES)) {
+            send(answer, OUT_HEADER_BYTES, error, unique);
           }
         };
     if (delay.isZero()) {
@@ -128,15 +128,18 @@ final class FuseServer implements Runnable {
     }
   }
 
-  private interface Act {
-    void perform() throws IOException;
+  private interface Operation {
+    void run() throws IOException;
   }
 
-  /** Runs {@code act} under the disk's lock. Returns 0 on success, or the errno of the failure. */
-  private int perform(Act act) {
+  /**
+   * Runs {@code operation} under the disk's lock. Returns 0 on success, or the errno of the
+   * failure.
+   */
+  private int perform(Operation operation) {
     synchronized (files) {
       try {
-        act.perform();
+        operation.run();
         return 0;
       } catch (IOException | RuntimeException e) {
         return ErrorNumber.of(e);
@@ -154,7 +157,7 @@ final class FuseServer implements Runnable {
   private void answer(ByteBuffer in, ByteBuffer out) throws IOException {
     int opcode = in.getInt(OPCODE);
     if (opcode == INIT) {
-      greet(in, out);
+      init(in, out);
       return;
     }
     DiskFile file =
@@ -164,7 +167,7 @@ final class FuseServer implements Runnable {
       case LOOKUP -> putEntry(in, out, files.find(file, text(in)));
       case GETATTR -> putAttributes(in, out.putLong(0).putLong(0), file);
       case SETATTR -> {
-        change(file, in);
+        setattr(file, in);
         putAttributes(in, out.putLong(0).putLong(0), file);
       }
       case MKDIR -> {
@@ -197,7 +200,7 @@ final class FuseServer implements Runnable {
       }
       case RELEASE -> files.release(file);
       case READ -> {
-        out.limit(ANSWER_HEADER + Math.min(in.getInt(BODY + 16), MAX_WRITTEN));
+        out.limit(OUT_HEADER_BYTES + Math.min(in.getInt(BODY + 16), MAX_WRITE));
         file.read(out, in.getLong(BODY + 8));
       }
       case WRITE -> {
@@ -210,9 +213,9 @@ final class FuseServer implements Runnable {
         long length = in.getLong(BODY + 16);
         switch (in.getInt(BODY + 24)) {
           case 0 -> files.reserve(file, from + length);
-          case KEEP_SIZE -> files.reserve(file, 0);
-          case KEEP_SIZE | PUNCH_HOLE -> files.punch(file, from, length);
-          default -> throw new LastErrorException(ErrorNumber.NOT_SUPPORTED);
+          case FALLOC_FL_KEEP_SIZE -> files.reserve(file, 0);
+          case FALLOC_FL_KEEP_SIZE | FALLOC_FL_PUNCH_HOLE -> files.punch(file, from, length);
+          default -> throw new LastErrorException(ErrorNumber.EOPNOTSUPP);
         }
       }
       case STATFS -> {
@@ -225,18 +228,18 @@ final class FuseServer implements Runnable {
         listings.put(++lastListing, DiskFiles.list(file));
         out.putLong(lastListing).putLong(0);
       }
-      case READDIR -> putNames(in, out);
+      case READDIR -> readdir(in, out);
       case RELEASEDIR -> listings.remove(in.getLong());
       case FLUSH, DESTROY -> {}
       default -> throw new UnsupportedOperationException("request " + opcode);
     }
   }
 
-  private static void greet(ByteBuffer in, ByteBuffer out) {
+  private static void init(ByteBuffer in, ByteBuffer out) {
     int readAhead = in.getInt(BODY + 8);
     int bigWrites = 1 << 5;
     out.putInt(7).putInt(31).putInt(readAhead).putInt(bigWrites);
-    out.putShort((short) 0).putShort((short) 0).putInt(MAX_WRITTEN).putInt(1);
+    out.putShort((short) 0).putShort((short) 0).putInt(MAX_WRITE).putInt(1);
     out.put(new byte[36]);
   }
 
@@ -253,17 +256,17 @@ final class FuseServer implements Runnable {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  private void change(DiskFile file, ByteBuffer in) throws IOException {
-    int what = in.getInt(BODY);
-    if ((what & SIZE_IS_SET) != 0) {
+  private void setattr(DiskFile file, ByteBuffer in) throws IOException {
+    int valid = in.getInt(BODY);
+    if ((valid & FATTR_SIZE) != 0) {
       files.resize(file, in.getLong(BODY + 16));
     }
-    if ((what & MODE_IS_SET) != 0) {
+    if ((valid & FATTR_MODE) != 0) {
       DiskFiles.setMode(file, in.getInt(BODY + 68));
     }
-    if ((what & CHANGE_TIME_IS_SET) != 0) {
+    if ((valid & FATTR_MTIME) != 0) {
       Instant changed = Instant.ofEpochSecond(in.getLong(BODY + 40), in.getInt(BODY + 60));
-      DiskFiles.setChanged(file, FileTime.from(changed));
+      DiskFiles.setModifiedTime(file, FileTime.from(changed));
     }
   }
 
@@ -294,13 +297,13 @@ final class FuseServer implements Runnable {
     out.putInt(0).putInt(BLOCK_BYTES).putInt(0);
   }
 
-  private void putNames(ByteBuffer in, ByteBuffer out) {
+  private void readdir(ByteBuffer in, ByteBuffer out) {
     List<String> names = listings.getOrDefault(in.getLong(BODY), List.of());
-    int most = Math.min(in.getInt(BODY + 16), MAX_WRITTEN);
+    int maxBytes = Math.min(in.getInt(BODY + 16), MAX_WRITE);
     for (int i = (int) in.getLong(BODY + 8); i < names.size(); i++) {
       byte[] name = bytes(names.get(i));
       int padding = -name.length & 7;
-      if (out.position() - ANSWER_HEADER + 24 + name.length + padding > most) {
+      if (out.position() - OUT_HEADER_BYTES + 24 + name.length + padding > maxBytes) {
         return;
       }
       out.putLong(1).putLong(i + 1).putInt(name.length).putInt(0).put(name);

@@ -30,7 +30,7 @@ public final class NodeDisk {
   public static final String SUFFIX = ".disk";
 
   private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final Path place;
   private final @Nullable DiskFiles files;
@@ -101,7 +101,7 @@ public final class NodeDisk {
    * whether that incarnation has received an injected disk error, which would explain its exit.
    */
   public BooleanSupplier nodeBegins() throws IOException {
-    return files == null ? () -> false : files.beginLife();
+    return files == null ? () -> false : files.beginIncarnation();
   }
 
   /**
@@ -134,8 +134,8 @@ public final class NodeDisk {
     }
     while (!state.refuses()
         && nodeRuns.getAsBoolean()
-        && files().hasRefusedWithin(STOPS_WITHIN_NANOS)) {
-      LockSupport.parkNanos(LOOK_EVERY_NANOS);
+        && files().hasReturnedErrorWithin(STOPS_WITHIN_NANOS)) {
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
@@ -151,7 +151,7 @@ public final class NodeDisk {
       file.force(false);
       file.write(ByteBuffer.allocate(1), 1);
     } catch (IOException e) {
-      boolean full = ErrorNumber.of(e) == ErrorNumber.NO_SPACE;
+      boolean full = ErrorNumber.of(e) == ErrorNumber.ENOSPC;
       return new DiskState(Duration.ZERO, full, !full, false);
     }
     Duration taken = Duration.ofNanos(System.nanoTime() - begunNanos);
@@ -164,7 +164,7 @@ public final class NodeDisk {
   /** Unmounts the disk, keeping its data. */
   public void close() throws IOException {
     if (files != null) {
-      DiskSweeper.takeAway(place);
+      DiskSweeper.unmountAndDelete(place);
       files.close();
     }
   }

@@ -53,10 +53,10 @@ class LostPowerIT {
         for (int i = 0; i < BYTES; i++) {
           out.write('n');
         }
-        syncNames(Path.of(arguments[0]));
+        syncDirectory(Path.of(arguments[0]));
         System.out.println("all");
         other.getFD().sync();
-        System.out.println("never said");
+        System.out.println("unreachable");
       }
     }
   }
@@ -73,7 +73,7 @@ class LostPowerIT {
         for (int i = 0; i < 30; i++) {
           Files.createFile(Path.of(arguments[0], "cut" + i));
         }
-        syncNames(Path.of(arguments[0]));
+        syncDirectory(Path.of(arguments[0]));
       }
       for (int i = 0; i < 30; i++) {
         Path file = Path.of(arguments[0]).resolve("cut" + i);
@@ -100,7 +100,7 @@ class LostPowerIT {
   }
 
   @Test
-  void aFileThatLosesWritesIsAsItWasBefore() throws Exception {
+  void aFileReturnsToAnEarlierState() throws Exception {
     assertThat(SimulatedProgram.run(Cutter.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory))
         .containsExactly("true true", "[exit code 0]");
   }
@@ -124,7 +124,7 @@ class LostPowerIT {
         }
       }
       if (left.isEmpty()) {
-        syncNames(Path.of(arguments[0]));
+        syncDirectory(Path.of(arguments[0]));
         try (FileOutputStream other = new FileOutputStream(new File(arguments[0], "other"))) {
           other.getFD().sync();
         }
@@ -135,20 +135,20 @@ class LostPowerIT {
   }
 
   @Test
-  void theFirstBlocksOfAWriteMayBeLeft() throws Exception {
+  void aWriteIsTornAtABlockBoundary() throws Exception {
     assertThat(SimulatedProgram.run(Tearer.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory))
         .containsExactly("true", "true", "[exit code 0]");
   }
 
   /** As databases do once they have made a file. */
-  private static void syncNames(Path directory) throws IOException {
+  private static void syncDirectory(Path directory) throws IOException {
     try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
       names.force(true);
     }
   }
 
   @Test
-  void theYoungestWritesThatWereNotSyncedAreLost() throws Exception {
+  void theNewestUnsyncedWritesAreLost() throws Exception {
     List<String> printed =
         SimulatedProgram.run(Writer.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory);
 
@@ -244,7 +244,7 @@ class LostPowerIT {
   }
 
   @Test
-  void whatIsWrittenSynchronouslyIsDurableAndNothingElse() throws Exception {
+  void onlySynchronousWritesAreDurableWithoutASync() throws Exception {
     Map<String, Integer> lengths = new LinkedHashMap<>();
     Set<String> losers = new LinkedHashSet<>();
     for (String line :
@@ -282,7 +282,7 @@ class LostPowerIT {
   }
 
   @Test
-  void whoNeverSyncsLosesPowerToo() throws Exception {
+  void aNodeThatNeverSyncsAlsoLosesPower() throws Exception {
     assertThat(
             SimulatedProgram.run(Careless.class, 1, Map.of(WorldFault.FLICKER, 0.1), 1, directory))
         .containsExactly("began again", "[exit code 0]");
@@ -301,7 +301,7 @@ class LostPowerIT {
       Files.write(fresh, new byte[10]);
       System.out.println("written");
       Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
-      System.out.println("never said");
+      System.out.println("unreachable");
     }
   }
 
@@ -310,7 +310,7 @@ class LostPowerIT {
     List<String> printed =
         SimulatedProgram.run(Renamer.class, 1, Map.of(WorldFault.BLACKOUT, 1.0), 1, directory);
 
-    assertThat(printed).startsWith("written").doesNotContain("never said");
+    assertThat(printed).startsWith("written").doesNotContain("unreachable");
     assertThat(printed.get(printed.size() - 2)).isIn("found 0 bytes", "found 10 bytes");
   }
 
@@ -340,7 +340,7 @@ class LostPowerIT {
         for (String name : List.of("a", "b", "c")) {
           Files.createFile(directory.resolve(name));
         }
-        syncNames(directory);
+        syncDirectory(directory);
         memory.put(0, (byte) round).put(PAGE, (byte) round);
         memory.force(PAGE, 1);
         Files.move(directory.resolve("a"), directory.resolve("b"), StandardCopyOption.ATOMIC_MOVE);
