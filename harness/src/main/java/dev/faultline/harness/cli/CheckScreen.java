@@ -14,6 +14,7 @@ import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Recogniser;
 import dev.faultline.checkers.transactions.TransactionChecker;
+import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.transactions.Workload;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.results.FindingEvidence;
@@ -97,6 +98,9 @@ record CheckScreen(PrintWriter out, int width) {
     for (Finding finding : violations.stream().limit(1).toList()) {
       showClaim(summary, finding);
       evidence.lines(finding, "with --json", width).forEach(out::println);
+      if (finding.is(RulesChecker.Breach.WRONG_ANSWER)) {
+        finding.lines().forEach(line -> wrap("  ", line));
+      }
     }
     violations.stream()
         .skip(1)
