@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.automatic.SpecialModels;
 import dev.faultline.checkers.history.HistoryFolder;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Parameters;
       "Examples:",
       "  faultline check history.edn",
       "  faultline check --model cas-register --json a.ndjson b.ndjson",
-      "  faultline check --workload append --consistency-model serializable txns.edn",
+      "  faultline check --consistency-model serializable txns.edn",
       "",
       "With several files, the exit code is that of the worst result."
     },
@@ -148,7 +149,8 @@ final class CheckCommand extends FaultlineCommand {
   private @Nullable Checker asked() {
     if (transactions != null) {
       refuseForTransactions();
-      return order ? transactions.checker().withOrder() : transactions.checker();
+      transactions.showsOrder = order;
+      return transactions.checker();
     }
     String name = checker == null ? Checkers.LINEARIZABLE : checker;
     if (name.equals(Checkers.TRANSACTIONS)) {
@@ -222,13 +224,16 @@ final class CheckCommand extends FaultlineCommand {
    * that the remaining files are still checked.
    */
   private ExitCode judge(Path file, HistoryCheck check) {
-    boolean open = model.equals(AUTOMATIC) && checker == null && transactions == null;
+    boolean open =
+        model.equals(AUTOMATIC)
+            && checker == null
+            && (transactions == null || transactions.onlyDraws());
     if (!open || !Files.isDirectory(file)) {
       return judgeAs(file, check);
     }
     try (@Nullable StoredPromise promise =
         StoredPromise.beyondHistory(file, plugins).orElse(null)) {
-      return judgeAs(file, promise == null ? check : check(promise.checker()));
+      return judgeAs(file, check(promise == null ? null : promise.checker()));
     } catch (IOException | UserError e) {
       return failure(
           file,
@@ -242,8 +247,13 @@ final class CheckCommand extends FaultlineCommand {
     try (CheckProgressPrinter display = new CheckProgressPrinter(err(), file);
         HistorySource given = HistorySource.open(file)) {
       try {
-        HistoryCheck.Checked checked = check.check(given, display).with(watches(file));
+        HistoryCheck chosen =
+            transactions == null || (transactions.onlyDraws() && Files.isDirectory(file))
+                ? check
+                : check(transactions.checker(given.file(), reading.format()));
+        HistoryCheck.Checked checked = chosen.check(given, display).with(watches(file));
         display.close();
+        noteDeclaredModels(given, checked);
         show(given.name(), checked);
         return ExitCode.of(checked.result().verdict());
       } catch (IOException | UserError e) {
@@ -251,6 +261,20 @@ final class CheckCommand extends FaultlineCommand {
       }
     } catch (IOException e) {
       return failure(file, e, ErrorReport.text(e));
+    }
+  }
+
+  private void noteDeclaredModels(HistorySource given, HistoryCheck.Checked checked)
+      throws IOException {
+    if (checked.result().checker().equals(Checkers.TRANSACTIONS)
+        && (transactions == null || !transactions.namesGuarantee())) {
+      List<String> models = DeclaredGuarantee.of(given.file()).models();
+      if (!models.isEmpty()) {
+        new RunOutput(err())
+            .note(
+                "checked for %s, as declared in %s; override it with --consistency-model"
+                    .formatted(String.join(", ", models), DeclaredGuarantee.LOG));
+      }
     }
   }
 

@@ -4,6 +4,7 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.CombinedVerdict;
+import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryExport;
@@ -16,7 +17,6 @@ import dev.faultline.checkers.linearizability.CheckProgress;
 import dev.faultline.checkers.linearizability.LargeHistory;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.recognition.Candidate;
-import dev.faultline.checkers.recognition.Recogniser;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.revisions.ReportedWatches;
 import dev.faultline.checkers.transactions.TransactionChecker;
@@ -130,6 +130,9 @@ record HistoryCheck(
 
   private Checker checker(Candidate candidate, CheckProgress display) {
     Checker checker = CombinedVerdict.checker(candidate, showsOrders);
+    if (showsOrders && checker instanceof TransactionChecker declared) {
+      return declared.withOrder();
+    }
     return checker instanceof LinearizabilityChecker searching
         ? search(searching, display)
         : checker;
@@ -160,7 +163,7 @@ record HistoryCheck(
         switch (asked) {
           case null ->
               CombinedVerdict.of(
-                  Recogniser.recognise(history),
+                  recognise(given, history),
                   budget,
                   (candidate, left) -> checker(candidate, display).check(history, left));
           case LinearizabilityChecker searching ->
@@ -172,6 +175,12 @@ record HistoryCheck(
         history.doubt().map(result::doubted).orElse(result),
         history,
         history.isCutOff() ? history.size() - 1 : null);
+  }
+
+  /** Returns the models that fit {@code history} and the log of its store, if it has one. */
+  static Recognition recognise(HistorySource source, History history) throws IOException {
+    DeclaredGuarantee declared = DeclaredGuarantee.of(source.file());
+    return TransactionCheckOptions.fromLog(() -> declared.recognise(history));
   }
 
   private static void refuseUnknownKeys(Path file, Set<String> unknown, Set<String> known) {

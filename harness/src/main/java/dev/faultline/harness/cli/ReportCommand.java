@@ -4,6 +4,8 @@ import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
 import dev.faultline.checkers.automatic.AutomaticChecker;
+import dev.faultline.checkers.automatic.CombinedVerdict;
+import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.history.EventOrder;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFolder;
@@ -143,7 +145,7 @@ final class ReportCommand extends FaultlineCommand {
    * report's path. The report goes next to a file, inside a directory, or into the working
    * directory for piped input.
    */
-  private static Path writeHistory(
+  private Path writeHistory(
       Path path,
       Optional<HistoryFormat> format,
       Optional<EventOrder> order,
@@ -154,7 +156,7 @@ final class ReportCommand extends FaultlineCommand {
       History history = HistoryImport.read(source.file(), format, order, members);
       CheckResult result =
           ReportedWatches.judge(
-              checker.check(history, Budget.standard()), history, CheckCommand.watches(path));
+              check(source, format, history, checker), history, CheckCommand.watches(path));
       String name = String.valueOf(source.name().getFileName());
       Path page = page(source.name(), name);
       RunPage.writeHistory(
@@ -165,6 +167,23 @@ final class ReportCommand extends FaultlineCommand {
           result);
       return page;
     }
+  }
+
+  /** Checks {@code history} as {@code check} does, using what its store or format declares. */
+  private CheckResult check(
+      HistorySource source, Optional<HistoryFormat> format, History history, Checker checker)
+      throws IOException {
+    Budget budget = Budget.standard();
+    if (transactions != null) {
+      return transactions.checker(source.file(), format).check(history, budget);
+    }
+    if (model != null || DeclaredGuarantee.of(source.file()).equals(DeclaredGuarantee.NONE)) {
+      return checker.check(history, budget);
+    }
+    return CombinedVerdict.of(
+        HistoryCheck.recognise(source, history),
+        budget,
+        (candidate, left) -> CombinedVerdict.checker(candidate).check(history, left));
   }
 
   private static Path page(Path source, String name) {

@@ -1,18 +1,26 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.automatic.AutomaticTransactionChecker;
+import dev.faultline.checkers.automatic.DeclaredGuarantee;
+import dev.faultline.checkers.history.HistoryFormat;
+import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
 import dev.faultline.checkers.transactions.Workload;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
 import dev.faultline.harness.UserError;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,11 +28,10 @@ final class TransactionCheckOptions {
 
   @Option(
       names = "--workload",
-      required = true,
       paramLabel = "NAME",
       description =
-          "Type of the transactions: append (list append) or wr (read/write registers). Required by the other options in this group; detected if none is given.")
-  String workload = "";
+          "Type of the transactions: append (list append) or wr (read/write registers). Default: detected.")
+  @Nullable String workload;
 
   @Option(
       names = "--consistency-model",
@@ -32,7 +39,7 @@ final class TransactionCheckOptions {
       paramLabel = "MODELS",
       completionCandidates = ConsistencyModelNames.class,
       description =
-          "Comma-separated models to check, by Adya's level (such as PL-2) or by name: ${COMPLETION-CANDIDATES}. Default: strict-serializable.")
+          "Comma-separated models to check, by Adya's level (such as PL-2) or by name: ${COMPLETION-CANDIDATES}. Default: the model in a store's jepsen.log, or strict-serializable.")
   List<String> models = List.of();
 
   @Option(
@@ -71,15 +78,63 @@ final class TransactionCheckOptions {
       description = "Draw each reported dependency cycle as an SVG file in DIR.")
   @Nullable Path svg;
 
+  /** Whether the checker reports the order of a valid history. The command sets this. */
+  boolean showsOrder;
+
   /**
-   * Returns the transaction checker that these options configure.
+   * Returns the checker that these options configure, for a history about which nothing is known.
    *
    * @throws UserError if a workload, model or anomaly name is unknown
    */
-  TransactionChecker checker() {
-    Workload chosen =
+  Checker checker() {
+    return checker(EnumSet.noneOf(ConsistencyModel.class));
+  }
+
+  /** Returns the checker for {@code file}, whose format or store may imply the default model. */
+  Checker checker(Path file, Optional<HistoryFormat> format) throws IOException {
+    if (namesGuarantee()) {
+      return checker();
+    }
+    if (HistoryImport.format(file, format) == HistoryFormat.PLUME) {
+      return checker(EnumSet.of(ConsistencyModel.STRONG_SESSION_SERIALIZABLE));
+    }
+    return checker(fromLog(DeclaredGuarantee.of(file)::consistencyModels));
+  }
+
+  /** Returns whether {@code --svg} is the only option, so that the checker is still detected. */
+  boolean onlyDraws() {
+    return svg != null
+        && workload == null
+        && !namesGuarantee()
+        && !(linearizableKeys || sequentialKeys || wfrKeys || fastPass);
+  }
+
+  /** Returns whether the user specified which models or anomalies to check. */
+  boolean namesGuarantee() {
+    return !models.isEmpty() || !anomalies.isEmpty();
+  }
+
+  /** Evaluates {@code declared}, and reports an unknown model in a store's log as a user error. */
+  static <T> T fromLog(Supplier<T> declared) {
+    try {
+      return declared.get();
+    } catch (IllegalArgumentException e) {
+      throw new UserError("--consistency-model", e.getMessage() + "; choose one with this option");
+    }
+  }
+
+  private Checker checker(Set<ConsistencyModel> defaults) {
+    if (workload == null) {
+      return new AutomaticTransactionChecker(detected -> checker(detected, defaults));
+    }
+    return checker(
         HistoryReadingOptions.one(
-            "--workload", workload, Workload::named, names(Workload.values(), Workload::word));
+            "--workload", workload, Workload::named, names(Workload.values(), Workload::word)),
+        defaults);
+  }
+
+  /** Returns the checker for {@code chosen}. {@code defaults} apply if no guarantee is named. */
+  private TransactionChecker checker(Workload chosen, Set<ConsistencyModel> defaults) {
     if (chosen != Workload.WR) {
       refuseForLists("--sequential-keys", sequentialKeys);
       refuseForLists("--wfr-keys", wfrKeys);
@@ -91,6 +146,9 @@ final class TransactionCheckOptions {
               "--anomalies", name, Anomaly::named, names(Anomaly.values(), Anomaly::word)));
     }
     Set<ConsistencyModel> promised = EnumSet.noneOf(ConsistencyModel.class);
+    if (!namesGuarantee()) {
+      promised.addAll(defaults);
+    }
     for (String name : models) {
       promised.add(
           HistoryReadingOptions.one(
@@ -112,6 +170,7 @@ final class TransactionCheckOptions {
                 sequentialKeys,
                 wfrKeys,
                 TransactionOptions.EXAMPLES));
+    checker = showsOrder ? checker.withOrder() : checker;
     return fastPass ? checker.fastPassOnly() : checker;
   }
 

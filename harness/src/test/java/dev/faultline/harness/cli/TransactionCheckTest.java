@@ -160,7 +160,6 @@ class TransactionCheckTest {
         "--workload=append --wfr-keys|--workload wr",
         "--workload=append --model=register|--consistency-model",
         "--workload=append --keys=x|cannot be used when checking transactions",
-        "--consistency-model=serializable|--workload",
         "--checker=transactions|--workload",
       })
   void wrongOptionsAreAnsweredWithTheRemedy(String options, String remedy) throws IOException {
