@@ -248,6 +248,14 @@ public record SqlDriver(
 
   /** Runs the {@code prepare} statements once, through the first node that accepts them. */
   static final class Preparation {
+
+    /** The SQLSTATE of a missing table in PostgreSQL, and in ODBC and MySQL. */
+    private static final List<String> UNDEFINED_TABLE = List.of("42P01", "42S02");
+
+    private static final Pattern CREATE_IF_ABSENT =
+        Pattern.compile(
+            "(?i)\\s*create\\s+(table|(unique\\s+)?index)\\s+if\\s+not\\s+exists\\s[^;]*;?\\s*");
+
     private boolean done;
 
     synchronized void run(Connection database, List<String> statements) throws SQLException {
@@ -262,6 +270,18 @@ public record SqlDriver(
         done = true;
       } catch (SQLException unused) {
         database.rollback(); // For example on a standby, which gets the tables by replication.
+      }
+    }
+
+    /**
+     * Schedules {@code statements} to run again if {@code failure} reports a missing table. A
+     * database that has lost its tables then serves requests again, and the workload's checker sees
+     * which data is gone. Statements that could change existing data are never repeated.
+     */
+    synchronized void repeatAfter(SQLException failure, List<String> statements) {
+      if (UNDEFINED_TABLE.contains(String.valueOf(failure.getSQLState()))
+          && statements.stream().allMatch(CREATE_IF_ABSENT.asMatchPredicate())) {
+        done = false;
       }
     }
   }
@@ -365,6 +385,16 @@ public record SqlDriver(
     public Outcome perform(Connection database, Operation operation, BlockingClients.Gate gate)
         throws SQLException {
       preparation.run(database, prepare);
+      try {
+        return transact(database, operation, gate);
+      } catch (SQLException e) {
+        preparation.repeatAfter(e, prepare);
+        throw e;
+      }
+    }
+
+    private Outcome transact(Connection database, Operation operation, BlockingClients.Gate gate)
+        throws SQLException {
       boolean isAtomic = operation.isReadOnly() || canRollBack(database, operation);
       if (!isAtomic) {
         gate.pass();

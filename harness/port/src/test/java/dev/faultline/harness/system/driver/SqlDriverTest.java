@@ -89,6 +89,22 @@ class SqlDriverTest {
     return new Outcome.Ok(value, null);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLostTableIsCreatedAgainOnlyIfThatCannotDestroyData(boolean isHarmless) throws Exception {
+    String file =
+        isHarmless ? FILE : FILE.replace("prepare: ", "prepare: drop table if exists kv; ");
+    try (ClientFactory clients = system(file).clients(NODES, Duration.ofSeconds(30));
+        Connection database = DriverManager.getConnection(URL)) {
+      assertThat(invoke(open(clients), new Operation.Write("k", 7))).isEqualTo(ok(Json.of(7)));
+      database.createStatement().execute("create table other (k int); drop table kv");
+
+      assertThat(invoke(open(clients), new Operation.Read("k"))).isInstanceOf(Outcome.Fail.class);
+      assertThat(invoke(open(clients), new Operation.Read("k")).equals(ok(Json.NULL)))
+          .isEqualTo(isHarmless);
+    }
+  }
+
   @Test
   void everyKindOfOperationIsATransaction() throws Exception {
     try (ClientFactory clients = system(FILE).clients(NODES, Duration.ofSeconds(30))) {
