@@ -15,7 +15,7 @@ class DoctorControlsIT {
 
   @Tag("nightly")
   @ParameterizedTest
-  @ValueSource(strings = {"process"})
+  @ValueSource(strings = {"process", "simulated"})
   void theBundledServerPassesBothControls(String cluster) {
     Ran ran =
         CommandLineFixture.run(

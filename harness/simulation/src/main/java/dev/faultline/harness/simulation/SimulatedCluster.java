@@ -376,6 +376,12 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   @Override
+  public CompletionStage<Void> startEmpty(String node) {
+    host(node).wipe();
+    return start(node);
+  }
+
+  @Override
   public CompletionStage<Void> start(String node) {
     return perform("start " + node, () -> members.start(node));
   }

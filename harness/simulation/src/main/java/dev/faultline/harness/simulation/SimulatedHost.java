@@ -187,6 +187,11 @@ final class SimulatedHost implements VirtualCluster.Node {
     erasures++;
   }
 
+  /** Wipes the disk of this crashed node, which then starts as if for the first time. */
+  void wipe() {
+    disk.erase();
+  }
+
   int erasures() {
     return erasures;
   }

@@ -409,6 +409,12 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   @Override
+  public CompletionStage<Void> startEmpty(String name) {
+    Hosts hosts = new Hosts();
+    return hosts.erase(name).thenCompose(unused -> hosts.startJoining(name, List.of()));
+  }
+
+  @Override
   public CompletionStage<Void> leave(String name) {
     return members == null ? super.leave(name) : members.leave(name);
   }
