@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Analyzes a history of transactions. It first finds the anomalies that need no graph, then builds
  * the dependency graph and searches it for cycles. This is the fast pass, which is sound but
- * incomplete. {@link #searchOrders} completes it.
+ * incomplete. {@link #complete} adds the search for an order.
  */
 final class TransactionAnalysis {
 
@@ -128,14 +128,49 @@ final class TransactionAnalysis {
    */
   static TransactionAnalysis of(
       Transactions transactions, TransactionOptions options, Deadline deadline) {
+    return withKeyGuarantees(new TransactionAnalysis(transactions, options, deadline));
+  }
+
+  /** Runs the fast pass and, unless it finds a violation, the search for an order. */
+  static TransactionAnalysis complete(
+      Transactions transactions, TransactionOptions options, Deadline deadline, long memoryBytes) {
     TransactionAnalysis first = new TransactionAnalysis(transactions, options, deadline);
+    if (first.findsOrderQuickly(memoryBytes)) {
+      return first;
+    }
+    TransactionAnalysis analysis = withKeyGuarantees(first);
+    analysis.searchOrders(memoryBytes);
+    return analysis;
+  }
+
+  /**
+   * Spends a part of the time on the search before the second half of the fast pass. For registers
+   * that half usually costs more than the search, and is needless if an order exists.
+   */
+  private boolean findsOrderQuickly(long memoryBytes) {
+    if (!isSearchable()
+        || transactions.workload != Workload.WR
+        || counts.containsKey(Anomaly.INTERNAL)) {
+      return false;
+    }
+    OrderCheck attempt = new OrderCheck(this, deadline.quarter(), memoryBytes);
+    attempt.run(options);
+    orders = attempt.refutation() == null && attempt.undecided() == null ? attempt : null;
+    return orders != null;
+  }
+
+  private boolean isSearchable() {
+    return broken().isEmpty() && transactions.problems.count() == 0 && !deadline.struck();
+  }
+
+  private static TransactionAnalysis withKeyGuarantees(TransactionAnalysis first) {
     if (!first.broken().isEmpty()
         || !(first.dependencies.order() instanceof RegisterOrders registers)
         || registers.isTold()) {
       return first;
     }
     Map<KeyConsistency, Set<ConsistencyModel>> promised = new EnumMap<>(KeyConsistency.class);
-    for (ConsistencyModel model : options.models()) {
+    for (ConsistencyModel model : first.options.models()) {
       KeyConsistency.of(model)
           .ifPresent(promise ->
               promised
@@ -229,8 +264,8 @@ final class TransactionAnalysis {
    * Completes this analysis with the search for an order, unless it has found a violation or cannot
    * interpret the history.
    */
-  void searchOrders(long memoryBytes) {
-    if (!broken().isEmpty() || transactions.problems.count() > 0 || deadline.struck()) {
+  private void searchOrders(long memoryBytes) {
+    if (!isSearchable()) {
       return;
     }
     if (dependencies.order() instanceof ListOrders lists) {

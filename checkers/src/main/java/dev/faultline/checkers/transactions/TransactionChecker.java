@@ -122,12 +122,11 @@ public final class TransactionChecker implements Checker {
 
   private TransactionAnalysis analyse(Transactions transactions, long startNanos, Budget budget) {
     Deadline deadline = new Deadline(startNanos + budget.time().toNanos());
-    TransactionAnalysis analysis = TransactionAnalysis.of(transactions, options, deadline);
     if (searches) {
-      analysis.searchOrders(budget.memoryBytes());
-    } else {
-      analysis.skipOrderSearch();
+      return TransactionAnalysis.complete(transactions, options, deadline, budget.memoryBytes());
     }
+    TransactionAnalysis analysis = TransactionAnalysis.of(transactions, options, deadline);
+    analysis.skipOrderSearch();
     return analysis;
   }
 

@@ -60,9 +60,7 @@ class BeyondElleTest {
   }
 
   private static TransactionAnalysis check(Transactions transactions, TransactionOptions options) {
-    TransactionAnalysis analysis = TransactionAnalysis.of(transactions, options, Deadline.never());
-    analysis.searchOrders(Long.MAX_VALUE);
-    return analysis;
+    return TransactionAnalysis.complete(transactions, options, Deadline.never(), Long.MAX_VALUE);
   }
 
   private static String prove(GoldenCase golden, TransactionAnalysis analysis) {

@@ -382,8 +382,8 @@ class IsolationOracleTest {
   }
 
   private static Verdict verdict(Transactions transactions, TransactionOptions options) {
-    TransactionAnalysis analysis = TransactionAnalysis.of(transactions, options, Deadline.never());
-    analysis.searchOrders(Long.MAX_VALUE);
+    TransactionAnalysis analysis =
+        TransactionAnalysis.complete(transactions, options, Deadline.never(), Long.MAX_VALUE);
     if (analysis.refutation() != null) {
       assertThat(new TransactionReport(analysis, options).result("", 0).violations()).isNotEmpty();
     }

@@ -332,10 +332,7 @@ class OrderSearchTest {
   }
 
   private static TransactionAnalysis check(Transactions transactions, Level level) {
-    TransactionAnalysis analysis =
-        TransactionAnalysis.of(
-            transactions, TransactionOptions.of(level.model()), Deadline.never());
-    analysis.searchOrders(Long.MAX_VALUE);
-    return analysis;
+    return TransactionAnalysis.complete(
+        transactions, TransactionOptions.of(level.model()), Deadline.never(), Long.MAX_VALUE);
   }
 }

@@ -56,6 +56,12 @@ public final class Deadline {
     return new Deadline(0, () -> -1);
   }
 
+  /** Returns a deadline after a quarter of the remaining time, whose expiry this one ignores. */
+  public Deadline quarter() {
+    long now = clock.getAsLong();
+    return new Deadline(now + (nanoTime - now) / 4, clock);
+  }
+
   Deadline half() {
     long now = clock.getAsLong();
     return new Deadline(now + (nanoTime - now) / 2, clock, this);
