@@ -24,6 +24,9 @@
  *       added.
  *   <li>{@link dev.faultline.checkers.transactions.graph} finds the strongly connected components,
  *       the classes of cycles that they contain, and a shortest cycle of each class.
+ *   <li>These steps are the fast pass. If it finds no violation, {@link
+ *       dev.faultline.checkers.transactions.search} looks for an order of the remaining writes, and
+ *       {@code Replay} verifies it. {@code OrderCheck} selects the levels to search for.
  *   <li>{@link dev.faultline.checkers.transactions.models} determines which consistency models the
  *       anomalies rule out.
  * </ol>
@@ -61,11 +64,6 @@
  * edge for every pair. The reads of an indeterminate transaction are ignored, because it may have
  * aborted.
  *
- * <p>Even if the order of two writes is unknown, some histories are illegal under both orders. One
- * case is a transaction that read two different versions of a register, written by two other
- * transactions ({@code ReadAnomalies}). Another, under models that allow some cycles, is such a
- * cycle that contains two writers of the same key ({@code UnorderedWrites}).
- *
  * <p>The database may have contained data before the test. {@code HeldBefore} distinguishes that
  * data from garbage reads.
  *
@@ -74,9 +72,10 @@
  *
  * <p>Malformed input is reported as such, never as an anomaly. A transaction that cannot be parsed
  * may have written anything, so reads of unknown values are then not reported as anomalies. A key
- * to which the same element was appended twice is ambiguous and is excluded.
+ * to which the same element was appended twice is ambiguous and is excluded. A failed append does
+ * not count if the model forbids aborted reads.
  *
- * <p>This checker deliberately differs from Elle in five ways. Reading a value that no transaction
+ * <p>The fast pass deliberately differs from Elle in five ways. Reading a value that no transaction
  * wrote is an anomaly ({@code garbage-read}). An absent list and an empty list are the same state.
  * Reading a value that the same transaction writes later is a future read for registers too. The
  * version order continues across aborted versions. A transaction that depends only on itself is
