@@ -330,17 +330,17 @@ public record SimulatedRun(
 
     @Override
     public void begins() {
-      cluster.orElseThrow().unleash();
+      cluster.orElseThrow().startBackgroundFaults();
     }
 
     @Override
     public void heals() {
-      cluster.orElseThrow().healing();
+      cluster.orElseThrow().stopMachineFaults();
     }
 
     @Override
     public boolean provesSomething(NodeExit early) {
-      return cluster.isPresent() && cluster.get().hasBrokenPromise(early.node());
+      return cluster.isPresent() && cluster.get().hasViolatedInvariant(early.node());
     }
 
     @Override
@@ -348,7 +348,8 @@ public record SimulatedRun(
       return simulator.runsPrograms()
           ? LogTail.in(logs.resolve(node))
           : LogTail.of(
-              "this simulation", cluster.flatMap(created -> created.death(node)).stream().toList());
+              "this simulation",
+              cluster.flatMap(created -> created.exitReason(node)).stream().toList());
     }
 
     @Override

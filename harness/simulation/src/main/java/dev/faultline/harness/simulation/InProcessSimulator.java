@@ -70,7 +70,7 @@ public record InProcessSimulator(SimulatedSystem system, SystemOptions options)
     new WatchedLoop(
             scheduler,
             MAX_EVENT_TIME,
-            trace -> cluster.get().flatMap(live -> live.endOfLoop(trace)))
+            trace -> cluster.get().flatMap(live -> live.failHungNode(trace)))
         .runUntil(isOver);
   }
 }

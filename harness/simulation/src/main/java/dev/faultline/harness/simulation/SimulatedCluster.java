@@ -105,7 +105,7 @@ public final class SimulatedCluster extends VirtualCluster {
 
   /**
    * Creates a cluster without starting its nodes. No background faults are injected until {@link
-   * #unleash} is called.
+   * #startBackgroundFaults} is called.
    *
    * @param random the source of all randomness
    * @param events notified of nodes that exit unexpectedly
@@ -181,9 +181,9 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   @Override
-  public void unleash() {
+  public void startBackgroundFaults() {
     become(world);
-    members.unleash();
+    members.startBackgroundFaults();
     if (world.share(WorldFault.COUPS) > 0 && system.reportsStatus()) {
       coups.rest();
     }
@@ -200,7 +200,7 @@ public final class SimulatedCluster extends VirtualCluster {
    * on its own}, with background faults suspended.
    */
   @Override
-  public void healing() {
+  public void stopMachineFaults() {
     world = world.without(STROKES);
     become(world);
     ambush.end();
@@ -279,7 +279,7 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   @Override
-  public Optional<Runnable> endOfLoop(StackTraceElement[] trace) {
+  public Optional<Runnable> failHungNode(StackTraceElement[] trace) {
     return Optional.ofNullable(acting.get()).map(life -> () -> life.endLoop(trace));
   }
 
@@ -308,12 +308,12 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   @Override
-  public boolean hasBrokenPromise(String node) {
+  public boolean hasViolatedInvariant(String node) {
     return deaths.get(node) instanceof BrokenPromiseException;
   }
 
   @Override
-  public Optional<String> death(String node) {
+  public Optional<String> exitReason(String node) {
     return Optional.ofNullable(deaths.get(node)).map(SimulatedCluster::reason);
   }
 

@@ -71,7 +71,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   }
 
   /** Starts the operators, if there are any. */
-  void unleash() {
+  void startBackgroundFaults() {
     if (operators != null) {
       operators.begin();
     }

@@ -87,10 +87,10 @@ public abstract class VirtualCluster implements ManagedCluster {
   protected abstract Node node(String name);
 
   /** Enables background faults. Called when the cluster is up and clients are about to start. */
-  public abstract void unleash();
+  public abstract void startBackgroundFaults();
 
   /** Stops background faults on machines. Called just before all planned faults are healed. */
-  public abstract void healing();
+  public abstract void stopMachineFaults();
 
   /** Returns the work that the cluster has done so far. */
   public abstract ClusterEffort effort();
@@ -111,12 +111,12 @@ public abstract class VirtualCluster implements ManagedCluster {
    * Returns whether {@code node} was stopped because it violated an invariant or detected a
    * violation.
    */
-  public boolean hasBrokenPromise(String node) {
+  public boolean hasViolatedInvariant(String node) {
     return false;
   }
 
   /** Returns why {@code node} exited unexpectedly, if it did and has no log file to say so. */
-  public Optional<String> death(String node) {
+  public Optional<String> exitReason(String node) {
     return Optional.empty();
   }
 
@@ -139,7 +139,7 @@ public abstract class VirtualCluster implements ManagedCluster {
    *
    * @param trace the stack trace of the loop's thread
    */
-  public Optional<Runnable> endOfLoop(StackTraceElement[] trace) {
+  public Optional<Runnable> failHungNode(StackTraceElement[] trace) {
     return Optional.empty();
   }
 

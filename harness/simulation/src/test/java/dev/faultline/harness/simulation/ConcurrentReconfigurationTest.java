@@ -72,7 +72,7 @@ class ConcurrentReconfigurationTest {
   }
 
   private void assertWholeOnceHealed(SimulatedCluster cluster) {
-    cluster.healing();
+    cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(60));
     Map<String, Boolean> voters = new LinkedHashMap<>();
     NODES.forEach(node -> voters.put(node, true));
@@ -95,7 +95,7 @@ class ConcurrentReconfigurationTest {
     SimulatedCluster cluster = cluster(seed);
     cluster.startAll();
     scheduler.runFor(Duration.ofSeconds(5));
-    cluster.unleash();
+    cluster.startBackgroundFaults();
     return cluster;
   }
 

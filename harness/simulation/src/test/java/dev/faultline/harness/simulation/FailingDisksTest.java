@@ -47,7 +47,7 @@ class FailingDisksTest {
     SimulatedCluster cluster = cluster(BAD_DISKS);
     cluster.startAll();
     scheduler.runFor(Duration.ofSeconds(5));
-    cluster.unleash();
+    cluster.startBackgroundFaults();
     Set<String> wereDown = new HashSet<>();
     for (int i = 0; i < 6_000; i++) {
       scheduler.runFor(Duration.ofMillis(50));
@@ -56,7 +56,7 @@ class FailingDisksTest {
           .forEach(wereDown::add);
     }
     assertThat(wereDown).containsExactlyInAnyOrderElementsOf(NODES);
-    cluster.healing();
+    cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(20));
     assertThat(NODES).allMatch(node -> condition(cluster, node) == NodeCondition.RUNNING);
     assertThat(exits).isEmpty();
@@ -69,7 +69,7 @@ class FailingDisksTest {
     cluster.startAll();
     scheduler.runFor(Duration.ofSeconds(5));
     int before = lives.size();
-    cluster.unleash();
+    cluster.startBackgroundFaults();
     for (int i = 0; i < 60; i++) { // A leader that begins anew writes.
       String node = NODES.get(i % NODES.size());
       cluster.kill(node);
@@ -78,7 +78,7 @@ class FailingDisksTest {
       scheduler.runFor(Duration.ofSeconds(4));
     }
     assertThat(lives.size()).isGreaterThan(before + 2 * 60);
-    cluster.healing();
+    cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(60));
     assertThat(status(cluster).leader()).isNotNull();
     assertThat(exits).isEmpty();
@@ -88,9 +88,9 @@ class FailingDisksTest {
   void aLeaderStaysOnceAllIsHealed() {
     SimulatedCluster cluster = cluster(Map.of(WorldFault.FLICKER, 0.5, WorldFault.LEAP, 0.5));
     cluster.startAll();
-    cluster.unleash();
+    cluster.startBackgroundFaults();
     scheduler.runFor(Duration.ofSeconds(5));
-    cluster.healing();
+    cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(20));
     NodeStatus healed = status(cluster);
     scheduler.runFor(Duration.ofSeconds(60));

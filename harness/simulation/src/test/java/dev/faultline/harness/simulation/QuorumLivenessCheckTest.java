@@ -90,7 +90,7 @@ class QuorumLivenessCheckTest {
             NodeWatch.NONE);
     cluster.startAll();
     scheduler.runFor(Duration.ofSeconds(5));
-    cluster.healing();
+    cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(25));
     cluster.close();
   }

@@ -118,7 +118,7 @@ class SimulatedMachineTest {
     machine("n1").send("n2", "loop", 1);
     machine("n1").at(A_WHILE.toNanos(), () -> machine("n2").send("n1", "of the dead", 1));
     machine("n1").at(A_WHILE.toNanos(), () -> machine("n1").send("n1", "go on", 1));
-    new WatchedLoop(scheduler, Duration.ofMillis(100), cluster::endOfLoop)
+    new WatchedLoop(scheduler, Duration.ofMillis(100), cluster::failHungNode)
         .runUntil(() -> !heard.isEmpty());
     tested.countDown();
     looping.get().join();

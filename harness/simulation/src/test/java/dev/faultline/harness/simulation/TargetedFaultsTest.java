@@ -56,7 +56,7 @@ class TargetedFaultsTest {
             NodeWatch.NONE);
     cluster.startAll();
     scheduler.runFor(Duration.ofSeconds(5));
-    cluster.unleash();
+    cluster.startBackgroundFaults();
     return cluster;
   }
 
@@ -89,7 +89,7 @@ class TargetedFaultsTest {
   void allIsWellSoonAfterFaultsEnd() {
     SimulatedCluster cluster = cluster(1);
     restartNodes(cluster, scheduler);
-    cluster.healing();
+    cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(30));
     assertThat(NODES.stream().map(node -> leaderSeenBy(cluster, node)).distinct()).hasSize(1);
   }
@@ -100,7 +100,7 @@ class TargetedFaultsTest {
     scheduler.runFor(Duration.ofMinutes(3));
     assertThat(cluster.moments()).containsKey("a leader made way because no majority answered");
     assertThat(term(cluster)).isGreaterThan(20);
-    cluster.healing();
+    cluster.stopMachineFaults();
     scheduler.runFor(Duration.ofSeconds(30));
     long settled = term(cluster);
     scheduler.runFor(Duration.ofMinutes(1));

@@ -104,14 +104,14 @@ public final class EventLoopClientHost extends ClientHost {
     // A due task ends the turn of a node, and a host with threads has one at this time.
     scheduler.after(PROBE_START_NANOS, () -> {});
     if (driver instanceof EtcdDriver etcd) {
-      statusProbe = etcd.statusProbe(new DirectClients.Calls(loop, clients));
+      statusProbe = etcd.statusProbe(new EventLoopEtcdClients.Calls(loop, clients));
     }
   }
 
   @Override
   public ClientFactory clients(Duration timeout) {
     return switch (driver) {
-      case EtcdDriver unused -> new DirectClients(loop, clients, timeout);
+      case EtcdDriver unused -> new EventLoopEtcdClients(loop, clients, timeout);
       case HttpDriver requests -> requests.clients(loop, clients, timeout);
       case NoDriver none -> none.clients(clients, timeout);
       default -> throw new IllegalStateException(driver + " needs threads");
@@ -120,7 +120,7 @@ public final class EventLoopClientHost extends ClientHost {
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    return EtcdMembership.over(new DirectClients.Calls(loop, clients), nodes, "http://");
+    return EtcdMembership.over(new EventLoopEtcdClients.Calls(loop, clients), nodes, "http://");
   }
 
   @Override

@@ -14,27 +14,27 @@ final class HangDetector {
    * The CPU time limit of one task. A time slice normally takes microseconds, unless it loads
    * classes.
    */
-  private static final Duration BUSY = Duration.ofSeconds(30);
+  private static final Duration MAX_CPU_TIME = Duration.ofSeconds(30);
 
   /**
    * The number of consecutive checks without CPU use after which a task counts as blocked. There is
    * one check per second.
    */
-  static final int MAX_LOOKS = 60;
+  static final int MAX_IDLE_CHECKS = 60;
 
   /**
    * CPU use below this counts as no progress: a thread that only wakes periodically to poll uses
    * that little.
    */
-  private static final long NOTHING_NANOS = Duration.ofMillis(10).toNanos();
+  private static final long MIN_PROGRESS_NANOS = Duration.ofMillis(10).toNanos();
 
   /** The result of checking a task. */
   enum State {
-    GETS_ON,
+    PROGRESSING,
     /** The task has exceeded its CPU time limit, and keeps all other tasks from running. */
-    IS_BUSY,
+    BUSY,
     /** The task is blocked and has stopped using CPU time. */
-    IS_BLOCKED
+    BLOCKED
   }
 
   /** Identifies a task by the thread that runs it and its sequence number. */
@@ -46,7 +46,7 @@ final class HangDetector {
   private long begunNanos;
 
   private long usedNanos;
-  private int looks;
+  private int idleChecks;
 
   /**
    * Checks whether the currently running task is making progress.
@@ -55,7 +55,7 @@ final class HangDetector {
    * @param delegateNanos the CPU time of the {@link DelegateThread} that the thread is waiting for,
    *     or 0 if there is none
    */
-  State look(Task now, long ownNanos, long delegateNanos) {
+  State check(Task now, long ownNanos, long delegateNanos) {
     long used = ownNanos + delegateNanos;
     boolean isNew = !now.equals(task);
     if (isNew) {
@@ -63,11 +63,11 @@ final class HangDetector {
       begunNanos = ownNanos;
     }
     // The sum can decrease when the delegate changes.
-    if (isNew || Math.abs(used - usedNanos) >= NOTHING_NANOS) {
+    if (isNew || Math.abs(used - usedNanos) >= MIN_PROGRESS_NANOS) {
       usedNanos = used;
-      looks = 0;
-      return ownNanos - begunNanos >= BUSY.toNanos() ? State.IS_BUSY : State.GETS_ON;
+      idleChecks = 0;
+      return ownNanos - begunNanos >= MAX_CPU_TIME.toNanos() ? State.BUSY : State.PROGRESSING;
     }
-    return ++looks >= MAX_LOOKS ? State.IS_BLOCKED : State.GETS_ON;
+    return ++idleChecks >= MAX_IDLE_CHECKS ? State.BLOCKED : State.PROGRESSING;
   }
 }

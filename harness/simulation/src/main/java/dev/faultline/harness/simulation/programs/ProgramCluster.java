@@ -75,7 +75,7 @@ public final class ProgramCluster extends VirtualCluster {
   private final SystemUnderTest system;
   private final SystemOptions options;
   private final Platform platform;
-  private final Surroundings around;
+  private final Surroundings surroundings;
   private final ClientHost clientHost;
   private final ScratchFolder scratch;
   private final Map<String, Path> assertions = new LinkedHashMap<>();
@@ -104,13 +104,13 @@ public final class ProgramCluster extends VirtualCluster {
     NodeCondition condition = NodeCondition.DOWN;
 
     /** The active faults that may legitimately make the node exit. */
-    final Set<String> excuses = new LinkedHashSet<>();
+    final Set<String> faultsThatMayCrash = new LinkedHashSet<>();
 
     /**
      * Whether the node has ever lost power. The lost data may cause a failure several restarts
      * later.
      */
-    boolean hadNoPower;
+    boolean hasLostPower;
 
     ProgramNode(NodeAddresses addresses, SimulatedClock clock, MachineFactory factory)
         throws EnvironmentException, IOException {
@@ -194,18 +194,18 @@ public final class ProgramCluster extends VirtualCluster {
       SystemUnderTest system,
       SystemOptions options,
       Platform platform,
-      Surroundings around,
+      Surroundings surroundings,
       ClientHost clientHost,
       ScratchFolder scratch) {
-    super(around.scheduler(), clientHost.links(), around.events());
+    super(surroundings.scheduler(), clientHost.links(), surroundings.events());
     this.system = system;
     this.options = options;
     this.platform = platform;
-    this.around = around;
+    this.surroundings = surroundings;
     this.clientHost = clientHost;
     this.scratch = scratch;
-    this.settings = around.settings().calm();
-    this.power = around.chance("power");
+    this.settings = surroundings.settings().calm();
+    this.power = surroundings.chance("power");
   }
 
   /**
@@ -260,9 +260,10 @@ public final class ProgramCluster extends VirtualCluster {
           addresses(name, clients, peers, metrics, scratch.path().resolve(name))
               .withMorePorts(more);
       FirstStart.writeFiles(system, addresses, options);
-      Files.createDirectories(around.logs().resolve(name));
+      Files.createDirectories(surroundings.logs().resolve(name));
       SimulatedClock clock =
-          new SimulatedClock(around.settings(), around.seed().fork("clock of " + name).random());
+          new SimulatedClock(
+              surroundings.settings(), surroundings.seed().fork("clock of " + name).random());
       nodes.put(name, new ProgramNode(addresses, clock, factory));
     }
   }
@@ -288,12 +289,12 @@ public final class ProgramCluster extends VirtualCluster {
         log(name),
         clock,
         code -> exited(name, code),
-        () -> scheduler.post(() -> flicker(name)));
+        () -> scheduler.post(() -> powerFails(name)));
   }
 
   NodePrograms.Machines linuxMachines() throws EnvironmentException {
     if (linuxMachines == null) {
-      linuxMachines = NodePrograms.require("").begin(around, clientHost.network());
+      linuxMachines = NodePrograms.require("").begin(surroundings, clientHost.network());
     }
     return linuxMachines;
   }
@@ -304,7 +305,7 @@ public final class ProgramCluster extends VirtualCluster {
         commands,
         linuxMachines(),
         new SimulatedClock(
-            WorldSettings.CALM, around.seed().fork("clock of " + CommandFiles.NAME).random()),
+            WorldSettings.CALM, surroundings.seed().fork("clock of " + CommandFiles.NAME).random()),
         Files.createDirectory(scratch.path().toRealPath().resolve(CommandFiles.NAME)));
   }
 
@@ -356,7 +357,7 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   private Path log(String node) {
-    return around.logs().toAbsolutePath().resolve(node).resolve("node.log");
+    return surroundings.logs().toAbsolutePath().resolve(node).resolve("node.log");
   }
 
   @Override
@@ -431,7 +432,7 @@ public final class ProgramCluster extends VirtualCluster {
   private void exited(String name, int code) {
     ProgramNode node = node(name);
     // Such a node is restarted when the disk recovers or the fault ends.
-    boolean isExcused = node.machine.hasDiskRefused() || !node.excuses.isEmpty();
+    boolean isExcused = node.machine.hasDiskRefused() || !node.faultsThatMayCrash.isEmpty();
     perform(
         "handle the exit of " + name,
         () -> {
@@ -448,7 +449,7 @@ public final class ProgramCluster extends VirtualCluster {
     String missed = node.machine.missed();
     if (missed == null) {
       events.exited(
-          new NodeExit(name, code, node.hadNoPower ? "it had lost its power before" : ""));
+          new NodeExit(name, code, node.hasLostPower ? "it had lost its power before" : ""));
     } else {
       events.lost(RefusalMessage.of(name, code, missed, log(name)));
     }
@@ -456,7 +457,10 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<Void> mayEnd(String name, String fault, boolean may) {
-    var unused = may ? node(name).excuses.add(fault) : node(name).excuses.remove(fault);
+    var unused =
+        may
+            ? node(name).faultsThatMayCrash.add(fault)
+            : node(name).faultsThatMayCrash.remove(fault);
     return CompletableFuture.completedFuture(null);
   }
 
@@ -485,7 +489,7 @@ public final class ProgramCluster extends VirtualCluster {
    * Injects a brief power failure. The node, and possibly others too, may lose unsynced writes and
    * restarts immediately.
    */
-  private void flicker(String name) {
+  private void powerFails(String name) {
     if (node(name).condition != NodeCondition.RUNNING) {
       return;
     }
@@ -506,19 +510,19 @@ public final class ProgramCluster extends VirtualCluster {
   private void losePower(String name) {
     ProgramNode node = node(name);
     node.condition = NodeCondition.DOWN;
-    node.hadNoPower = true;
+    node.hasLostPower = true;
     perform("cut the power of " + name, node.machine::losePower);
   }
 
   @Override
-  public void unleash() {
-    become(around.settings());
+  public void startBackgroundFaults() {
+    become(surroundings.settings());
   }
 
   @Override
-  public void healing() {
+  public void stopMachineFaults() {
     become(
-        around
+        surroundings
             .settings()
             .without(
                 EnumSet.of(

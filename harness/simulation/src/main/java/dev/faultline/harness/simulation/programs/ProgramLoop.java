@@ -118,17 +118,17 @@ public class ProgramLoop implements Runnable {
   private void checkProgress(HangDetector detector) throws EnvironmentException {
     Thread thread = Objects.requireNonNull(runner);
     HangDetector.State state =
-        detector.look(
+        detector.check(
             new HangDetector.Task(thread, tasks),
             ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId()),
             LockSupport.getBlocker(thread) instanceof DelegateThread delegate
                 ? delegate.usedNanos()
                 : 0);
-    if (state != HangDetector.State.GETS_ON) {
+    if (state != HangDetector.State.PROGRESSING) {
       throw new Simulator.HangException(
           "the simulation hangs: "
               + describeRunning()
-              + (state == HangDetector.State.IS_BUSY
+              + (state == HangDetector.State.BUSY
                   ? " is busy without yielding in "
                   : " is blocked in ")
               + describePlace(thread.getStackTrace()),

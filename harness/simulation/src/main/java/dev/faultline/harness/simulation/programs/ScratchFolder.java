@@ -49,7 +49,7 @@ public final class ScratchFolder implements AutoCloseable {
    * The fixed path. Its descriptor number is higher than any that a JVM has used when simulation
    * begins.
    */
-  private static final Path NAME = Path.of("/proc/self/fd/500");
+  private static final Path FIXED_PATH = Path.of("/proc/self/fd/500");
 
   /** The channels that hold the directory's lock and its fixed descriptor until this JVM exits. */
   private static final List<FileChannel> HELD = new ArrayList<>();
@@ -79,8 +79,8 @@ public final class ScratchFolder implements AutoCloseable {
    */
   private static final int NAME_LENGTH = 48;
 
-  private static @Nullable Path own;
-  private static @Nullable Path ownPlace;
+  private static @Nullable Path ofJavaNodes;
+  private static @Nullable Path placeOfJavaNodes;
 
   /** The parent of the most recently opened directory. Unlike that, it is never deleted. */
   private static @Nullable Path latestPlace;
@@ -88,30 +88,30 @@ public final class ScratchFolder implements AutoCloseable {
   private static boolean isSwept;
 
   /** A directory that this JVM holds exclusively, and its lock. */
-  private record Kept(Path folder, FileChannel lock) {}
+  private record Locked(Path folder, FileChannel lock) {}
 
   private final Path path;
 
   /** The enclosing locked directory if it belongs to this run alone, or else null. */
-  private final @Nullable Kept around;
+  private final @Nullable Locked parent;
 
-  private ScratchFolder(Path path, @Nullable Kept around) {
+  private ScratchFolder(Path path, @Nullable Locked parent) {
     this.path = path;
-    this.around = around;
+    this.parent = parent;
   }
 
   /** Opens the directory for Java nodes, which reach it through the fixed path. */
   public static synchronized ScratchFolder open() throws IOException {
-    if (own == null) {
+    if (ofJavaNodes == null) {
       Path place = place();
-      Kept first = free(number -> place.resolve(PREFIX + number), FIRST);
+      Locked first = lockFirstFree(number -> place.resolve(PREFIX + number), FIRST);
       HELD.add(first.lock);
       FileTree.deleteOnExit(first.folder);
-      own = named(first.folder);
-      ownPlace = place;
+      ofJavaNodes = atFixedPath(first.folder);
+      placeOfJavaNodes = place;
     }
-    latestPlace = ownPlace;
-    return new ScratchFolder(empty(own), null);
+    latestPlace = placeOfJavaNodes;
+    return new ScratchFolder(empty(ofJavaNodes), null);
   }
 
   /**
@@ -125,13 +125,13 @@ public final class ScratchFolder implements AutoCloseable {
     }
     Path place = place();
     int first = FIRST_OF_SEEDS + Math.floorMod(seed.value(), SEEDS);
-    Kept around = free(number -> ofSeed(place, number), first);
+    Locked parent = lockFirstFree(number -> ofSeed(place, number), first);
     latestPlace = place;
-    return new ScratchFolder(empty(around.folder).toRealPath(), around);
+    return new ScratchFolder(empty(parent.folder).toRealPath(), parent);
   }
 
-  private static Path empty(Path around) throws IOException {
-    Path folder = around.resolve(RUN);
+  private static Path empty(Path parent) throws IOException {
+    Path folder = parent.resolve(RUN);
     FileTree.delete(folder); // A killed JVM may have left it behind.
     return Files.createDirectory(folder);
   }
@@ -145,11 +145,11 @@ public final class ScratchFolder implements AutoCloseable {
     if (!Files.isWritable(MEMORY)) {
       return disk;
     }
-    long room = room(MEMORY);
-    return room >= ENOUGH_BYTES || room >= room(disk) ? MEMORY : disk;
+    long freeInMemory = freeBytes(MEMORY);
+    return freeInMemory >= ENOUGH_BYTES || freeInMemory >= freeBytes(disk) ? MEMORY : disk;
   }
 
-  private static long room(Path place) throws IOException {
+  private static long freeBytes(Path place) throws IOException {
     return Files.getFileStore(place).getUsableSpace();
   }
 
@@ -161,7 +161,7 @@ public final class ScratchFolder implements AutoCloseable {
    */
   static synchronized void check() throws EnvironmentException {
     try {
-      if (latestPlace != null && room(latestPlace) < FULL_BYTES) {
+      if (latestPlace != null && freeBytes(latestPlace) < FULL_BYTES) {
         boolean isInMemory = latestPlace.equals(MEMORY);
         throw new EnvironmentException(
             "the files of the simulated nodes have filled "
@@ -187,12 +187,12 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /** Locks and returns the first available directory, trying numbers from {@code first} upwards. */
-  private static Kept free(IntFunction<Path> folders, int first) throws IOException {
+  private static Locked lockFirstFree(IntFunction<Path> folders, int first) throws IOException {
     for (int number = first; ; number++) {
       Path folder = folders.apply(number);
-      Optional<Kept> kept = keep(folder);
-      if (kept.isPresent()) {
-        return kept.get();
+      Optional<Locked> locked = tryLock(folder);
+      if (locked.isPresent()) {
+        return locked.get();
       }
     }
   }
@@ -201,7 +201,7 @@ public final class ScratchFolder implements AutoCloseable {
    * Tries to lock a directory, and returns empty if it is unavailable. Another JVM that holds it
    * may delete it at any time.
    */
-  private static Optional<Kept> keep(Path folder) throws IOException {
+  private static Optional<Locked> tryLock(Path folder) throws IOException {
     Path name = folder.resolve(LOCK);
     while (!LOCKED.contains(folder) && !isForeign(folder)) {
       try {
@@ -216,7 +216,7 @@ public final class ScratchFolder implements AutoCloseable {
           // Otherwise the previous holder deleted the file before it released the lock.
           if (Objects.equals(opened, fileKey(name))) {
             LOCKED.add(folder);
-            return Optional.of(new Kept(folder, lock));
+            return Optional.of(new Locked(folder, lock));
           }
         } finally {
           if (!LOCKED.contains(folder)) {
@@ -261,9 +261,9 @@ public final class ScratchFolder implements AutoCloseable {
   static synchronized void sweep(Path place) throws IOException {
     try (DirectoryStream<Path> left = Files.newDirectoryStream(place, ScratchFolder::isOfSeed)) {
       for (Path each : left) {
-        Optional<Kept> kept = keep(each);
-        if (kept.isPresent()) {
-          release(kept.get());
+        Optional<Locked> locked = tryLock(each);
+        if (locked.isPresent()) {
+          release(locked.get());
         }
       }
     }
@@ -273,13 +273,13 @@ public final class ScratchFolder implements AutoCloseable {
    * Opens {@code folder} repeatedly until it gets the fixed descriptor number, and returns that
    * path. This works because open(2) returns the lowest free number.
    */
-  private static Path named(Path folder) throws IOException {
-    if (!Files.isDirectory(NAME.resolveSibling("")) || Files.exists(NAME)) {
+  private static Path atFixedPath(Path folder) throws IOException {
+    if (!Files.isDirectory(FIXED_PATH.resolveSibling("")) || Files.exists(FIXED_PATH)) {
       return folder;
     }
     List<FileChannel> before = new ArrayList<>();
     FileChannel last = FileChannel.open(folder);
-    while (!Files.exists(NAME)) {
+    while (!Files.exists(FIXED_PATH)) {
       before.add(last);
       last = FileChannel.open(folder);
     }
@@ -287,7 +287,7 @@ public final class ScratchFolder implements AutoCloseable {
     for (FileChannel channel : before) {
       channel.close();
     }
-    return NAME;
+    return FIXED_PATH;
   }
 
   Path path() {
@@ -296,26 +296,26 @@ public final class ScratchFolder implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (around == null) {
+    if (parent == null) {
       FileTree.delete(path);
-    } else if (around.lock.isOpen()) { // After that, the path may belong to another simulation.
-      release(around);
+    } else if (parent.lock.isOpen()) { // After that, the path may belong to another simulation.
+      release(parent);
     }
   }
 
   /** Deletes a locked directory, and releases its lock. */
-  private static synchronized void release(Kept kept) throws IOException {
+  private static synchronized void release(Locked locked) throws IOException {
     try {
-      FileTree.delete(kept.folder.resolve(RUN));
-      Files.deleteIfExists(kept.folder.resolve(LOCK)); // Another JVM may now take the directory.
-      Files.deleteIfExists(kept.folder);
+      FileTree.delete(locked.folder.resolve(RUN));
+      Files.deleteIfExists(locked.folder.resolve(LOCK)); // Another JVM may now take the directory.
+      Files.deleteIfExists(locked.folder);
     } catch (DirectoryNotEmptyException e) {
-      if (!kept.folder.toString().equals(e.getFile())) {
+      if (!locked.folder.toString().equals(e.getFile())) {
         throw e;
       }
     } finally {
-      LOCKED.remove(kept.folder);
-      kept.lock.close();
+      LOCKED.remove(locked.folder);
+      locked.lock.close();
     }
   }
 }

@@ -14,56 +14,55 @@ class HangDetectorTest {
 
   private static final Task TASK = new Task(Thread.currentThread(), 7);
 
-  private final HangDetector standstill = new HangDetector();
+  private final HangDetector detector = new HangDetector();
 
   @Test
   void aTaskThatUsesNothingIsBlocked() {
-    assertThat(looksUntilItIsGivenUp(0, 0)).isEqualTo(HangDetector.MAX_LOOKS);
-    assertThat(standstill.look(TASK, 0, 0)).isEqualTo(State.IS_BLOCKED);
+    assertThat(checksUntilHung(0, 0)).isEqualTo(HangDetector.MAX_IDLE_CHECKS);
+    assertThat(detector.check(TASK, 0, 0)).isEqualTo(State.BLOCKED);
   }
 
   @Test
   void aTaskWhoseDelegateGetsOnGoesOn() {
-    assertThat(looksUntilItIsGivenUp(0, LITTLE_NANOS)).isEqualTo(100 * HangDetector.MAX_LOOKS);
+    assertThat(checksUntilHung(0, LITTLE_NANOS)).isEqualTo(100 * HangDetector.MAX_IDLE_CHECKS);
   }
 
   @Test
   void aTaskIsBlockedAlsoIfItHasWorkedBefore() {
-    standstill.look(TASK, 0, 0);
-    standstill.look(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS);
-    for (int look = 1; look < HangDetector.MAX_LOOKS; look++) {
-      assertThat(standstill.look(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS))
-          .isEqualTo(State.GETS_ON);
+    detector.check(TASK, 0, 0);
+    detector.check(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS);
+    for (int check = 1; check < HangDetector.MAX_IDLE_CHECKS; check++) {
+      assertThat(detector.check(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS))
+          .isEqualTo(State.PROGRESSING);
     }
-    assertThat(standstill.look(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS))
-        .isEqualTo(State.IS_BLOCKED);
+    assertThat(detector.check(TASK, 10 * LITTLE_NANOS, 10 * LITTLE_NANOS)).isEqualTo(State.BLOCKED);
   }
 
   @Test
   void aTaskThatNeverEndsIsBusy() {
     long used = Duration.ofSeconds(100).toNanos();
-    standstill.look(TASK, used, 0);
-    assertThat(standstill.look(TASK, used + Duration.ofSeconds(29).toNanos(), 0))
-        .isEqualTo(State.GETS_ON);
-    assertThat(standstill.look(TASK, used + Duration.ofSeconds(30).toNanos(), 0))
-        .isEqualTo(State.IS_BUSY);
+    detector.check(TASK, used, 0);
+    assertThat(detector.check(TASK, used + Duration.ofSeconds(29).toNanos(), 0))
+        .isEqualTo(State.PROGRESSING);
+    assertThat(detector.check(TASK, used + Duration.ofSeconds(30).toNanos(), 0))
+        .isEqualTo(State.BUSY);
   }
 
   @Test
   void eachTaskBeginsAnew() {
-    for (int task = 0; task < 3 * HangDetector.MAX_LOOKS; task++) {
-      assertThat(standstill.look(new Task(Thread.currentThread(), task), 0, 0))
-          .isEqualTo(State.GETS_ON);
+    for (int task = 0; task < 3 * HangDetector.MAX_IDLE_CHECKS; task++) {
+      assertThat(detector.check(new Task(Thread.currentThread(), task), 0, 0))
+          .isEqualTo(State.PROGRESSING);
     }
   }
 
-  /** Looks until then, but not for ever; the task uses so much between two looks. */
-  private int looksUntilItIsGivenUp(long ownNanos, long delegateNanos) {
-    int look = 0;
-    while (standstill.look(TASK, look * ownNanos, look * delegateNanos) == State.GETS_ON
-        && look < 100 * HangDetector.MAX_LOOKS) {
-      look++;
+  /** Returns how many checks pass before the task counts as hung, up to a limit. */
+  private int checksUntilHung(long ownNanos, long delegateNanos) {
+    int check = 0;
+    while (detector.check(TASK, check * ownNanos, check * delegateNanos) == State.PROGRESSING
+        && check < 100 * HangDetector.MAX_IDLE_CHECKS) {
+      check++;
     }
-    return look;
+    return check;
   }
 }

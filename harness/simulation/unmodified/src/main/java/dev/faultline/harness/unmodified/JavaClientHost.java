@@ -8,7 +8,7 @@ import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.programs.ClientHost;
 import dev.faultline.harness.simulation.programs.ClientSockets;
-import dev.faultline.harness.simulation.programs.DirectClients;
+import dev.faultline.harness.simulation.programs.EventLoopEtcdClients;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -129,8 +129,8 @@ final class JavaClientHost extends ClientHost {
     process.began(); // Keeps the process alive even when all client threads have exited.
     JavaRandomness.beginPools();
     Optional<SystemUnderTest.StatusProbe> threadless =
-        DirectClients.etcd(system)
-            .map(etcd -> etcd.statusProbe(new DirectClients.Calls(sockets(), addresses)));
+        EventLoopEtcdClients.etcd(system)
+            .map(etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(sockets(), addresses)));
     probes =
         runNow(() -> {
           // Otherwise it would be created lazily, at an unpredictable time.
@@ -170,7 +170,7 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public CompletionStage<NodeStatus> status(String node) {
-    return DirectClients.etcd(system).isPresent()
+    return EventLoopEtcdClients.etcd(system).isPresent()
         ? probes().status(node)
         : onThread(() -> probes().status(node));
   }
@@ -197,8 +197,8 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public ClientFactory clients(Duration timeout) {
-    if (DirectClients.etcd(system).isPresent()) {
-      return new DirectClients(sockets(), addresses, timeout);
+    if (EventLoopEtcdClients.etcd(system).isPresent()) {
+      return new EventLoopEtcdClients(sockets(), addresses, timeout);
     }
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     addresses.forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));

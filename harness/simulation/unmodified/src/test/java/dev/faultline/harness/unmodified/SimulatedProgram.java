@@ -164,7 +164,7 @@ final class SimulatedProgram {
       try {
         var cluster = simulator.create(nodes, around);
         made.set(cluster);
-        cluster.unleash();
+        cluster.startBackgroundFaults();
         cluster.startAll();
         if (Supplier.class.isAssignableFrom(
             program)) { // It has a client too, which is asked twice.

@@ -27,7 +27,8 @@ import java.util.concurrent.CompletionStage;
  * Creates clients for nodes that implement etcd's API. These clients run directly on the event loop
  * and need no threads.
  */
-public record DirectClients(ClientLoop loop, Map<String, InetSocketAddress> nodes, Duration timeout)
+public record EventLoopEtcdClients(
+    ClientLoop loop, Map<String, InetSocketAddress> nodes, Duration timeout)
     implements ClientFactory {
 
   @Override
