@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 public record Diagnosis(boolean passed, List<String> advice) {
 
   private static final String DATA_ELSEWHERE =
-      "The system probably stores data outside {data}. Pass {data} as its data directory under 'arguments' or 'environment', or set the image's data directory.";
+      "The system probably stores data outside {data}. Pass {data} as its data directory under 'arguments' or 'environment', or set the image's data directory. With a Compose file, host directories and supporting services are not wiped.";
 
   /**
    * Diagnoses a finished control run.

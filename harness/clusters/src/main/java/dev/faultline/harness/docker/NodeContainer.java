@@ -78,6 +78,7 @@ final class NodeContainer implements ClusterNode {
   private final CommandRunner commandRunner;
 
   private Launch command;
+  private boolean wasErased;
   private String id;
   private boolean mayEnd;
   private boolean isWantedDown;
@@ -199,7 +200,13 @@ final class NodeContainer implements ClusterNode {
 
   private List<Mount> mounts() {
     List<Mount> mounts = new ArrayList<>();
-    service.mounts().forEach(mount -> mounts.add(infrastructure.mounts.resolve(mount)));
+    service
+        .mounts()
+        .forEach(mount ->
+            mounts.add(
+                wasErased
+                    ? infrastructure.mounts.resolveErased(mount)
+                    : infrastructure.mounts.resolve(mount)));
     if (disk.canFail()) {
       mounts.add(
           new Mount()
@@ -371,6 +378,7 @@ final class NodeContainer implements ClusterNode {
     if (disk.canFail()) {
       disk.erase();
     } else {
+      wasErased = true;
       replace(command, false);
     }
   }

@@ -98,9 +98,7 @@ final class RunMounts {
                   new TmpfsOptions()
                       .withSizeBytes(mount.options().tmpfsBytes())
                       .withMode(mount.options().tmpfsMode()));
-      case ANONYMOUS_VOLUME ->
-          at(mount, MountType.VOLUME)
-              .withVolumeOptions(new VolumeOptions().withNoCopy(mount.options().noCopy()));
+      case ANONYMOUS_VOLUME -> anonymous(mount);
       case VOLUME -> volume(mount, volumePrefix + "-" + mount.source());
       case HOST_RESOURCE -> at(mount, MountType.BIND).withSource(mount.source());
       case HOST_PATH, BOUND_VOLUME, EXTERNAL_VOLUME -> {
@@ -110,6 +108,19 @@ final class RunMounts {
         yield at(mount, MountType.BIND).withSource(mount.source());
       }
     };
+  }
+
+  /**
+   * Like {@link #resolve}, for a container whose data was erased: a new volume takes the place of a
+   * writable named one.
+   */
+  Mount resolveErased(ServiceMount mount) {
+    return mount.kind() == Kind.VOLUME && !mount.readOnly() ? anonymous(mount) : resolve(mount);
+  }
+
+  private Mount anonymous(ServiceMount mount) {
+    return at(mount, MountType.VOLUME)
+        .withVolumeOptions(new VolumeOptions().withNoCopy(mount.options().noCopy()));
   }
 
   /**
