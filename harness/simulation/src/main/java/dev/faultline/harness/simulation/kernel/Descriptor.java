@@ -69,26 +69,26 @@ public abstract class Descriptor {
     watchers.add(watcher);
   }
 
-  public final void leave(Watcher watcher) {
+  public final void unwatch(Watcher watcher) {
     watchers.remove(watcher);
   }
 
   /** Notifies all watchers that any event may have changed. */
   protected final void changed() {
     if (!watchers.isEmpty()) {
-      tell(ready());
+      notifyWatchers(ready());
     }
   }
 
   /** Notifies all watchers that only {@code events} may have become ready. */
   protected final void changed(int events) {
     if (!watchers.isEmpty()) {
-      tell(ready(events));
+      notifyWatchers(ready(events));
     }
   }
 
   /** Notifies all watchers that the events in {@code ready} are ready. */
-  public final void tell(int ready) {
+  public final void notifyWatchers(int ready) {
     List.copyOf(watchers).forEach(watcher -> watcher.changed(ready));
   }
 

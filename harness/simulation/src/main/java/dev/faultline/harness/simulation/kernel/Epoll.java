@@ -76,11 +76,11 @@ public class Epoll extends Descriptor {
       if (on.file.isClosed()) {
         interests.remove(on);
       } else if (ready() != 0) {
-        tell(POLLIN);
+        notifyWatchers(POLLIN);
       }
     }
 
-    void told() {
+    void markReported() {
       hasNews = false;
       isSpent = (events & EPOLLONESHOT) != 0;
     }
@@ -110,7 +110,7 @@ public class Epoll extends Descriptor {
           return -Errno.ENOENT;
         }
         interests.remove(on);
-        file.leave(present);
+        file.unwatch(present);
         return 0;
       }
       case EPOLL_CTL_MOD -> {
@@ -151,28 +151,28 @@ public class Epoll extends Descriptor {
     if (isQuiet) {
       return 0;
     }
-    List<Interest> told = new ArrayList<>();
+    List<Interest> reported = new ArrayList<>();
     for (Interest interest : interests.values()) {
       int ready = interest.ready();
-      if (ready != 0 && told.size() < most) {
+      if (ready != 0 && reported.size() < most) {
         listing.add(interest.on.number, interest.data, ready);
-        interest.told();
-        told.add(interest);
+        interest.markReported();
+        reported.add(interest);
       }
     }
-    isQuiet = told.isEmpty();
-    if (told.size() == most) { // More may be ready: rotate so that they come first next time.
-      told.forEach(interest -> {
+    isQuiet = reported.isEmpty();
+    if (reported.size() == most) { // More may be ready: rotate so that they come first next time.
+      reported.forEach(interest -> {
         interests.remove(interest.on);
         interests.put(interest.on, interest);
       });
     }
-    return told.size();
+    return reported.size();
   }
 
   @Override
   protected final void closing() {
-    interests.values().forEach(interest -> interest.on.file.leave(interest));
+    interests.values().forEach(interest -> interest.on.file.unwatch(interest));
     interests.clear();
   }
 }

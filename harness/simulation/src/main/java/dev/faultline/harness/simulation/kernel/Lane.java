@@ -44,7 +44,8 @@ final class Lane {
    */
   void send(int sizeBytes, Runnable arrival) {
     Link used = link.get();
-    OptionalLong nanos = stuck.isEmpty() ? network.wayNanos(used, sizeBytes) : OptionalLong.empty();
+    OptionalLong nanos =
+        stuck.isEmpty() ? network.latencyNanos(used, sizeBytes) : OptionalLong.empty();
     if (nanos.isEmpty()) {
       stuck.add(arrival);
       if (stuck.size() == 1) {
@@ -70,7 +71,7 @@ final class Lane {
         .after(
             delayNanos,
             () -> {
-              OptionalLong nanos = network.wayNanos(link.get(), 0);
+              OptionalLong nanos = network.latencyNanos(link.get(), 0);
               if (nanos.isEmpty()) {
                 sendAgainAfter(Math.min(2 * delayNanos, LONGEST_RETRY_NANOS));
                 return;

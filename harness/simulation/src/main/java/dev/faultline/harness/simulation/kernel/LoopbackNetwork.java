@@ -97,7 +97,7 @@ public final class LoopbackNetwork {
   }
 
   /** Returns the latency of a TCP segment, or empty while the link is partitioned. */
-  OptionalLong wayNanos(@Nullable Link link, int sizeBytes) {
+  OptionalLong latencyNanos(@Nullable Link link, int sizeBytes) {
     if (link == null) {
       return OptionalLong.of(LOOPBACK_NANOS);
     }

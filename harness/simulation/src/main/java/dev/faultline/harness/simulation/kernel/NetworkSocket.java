@@ -3,12 +3,19 @@ package dev.faultline.harness.simulation.kernel;
 import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IP;
 import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_IPV6;
 import static dev.faultline.harness.simulation.kernel.Socket.IPPROTO_TCP;
+import static dev.faultline.harness.simulation.kernel.Socket.IPV6_MULTICAST_HOPS;
+import static dev.faultline.harness.simulation.kernel.Socket.IPV6_MULTICAST_LOOP;
 import static dev.faultline.harness.simulation.kernel.Socket.IPV6_V6ONLY;
 import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_LOOP;
+import static dev.faultline.harness.simulation.kernel.Socket.IP_MULTICAST_TTL;
 import static dev.faultline.harness.simulation.kernel.Socket.SOL_SOCKET;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_LINGER;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_REUSEADDR;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_REUSEPORT;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_KEEPCNT;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_KEEPIDLE;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_KEEPINTVL;
+import static dev.faultline.harness.simulation.kernel.Socket.TCP_QUICKACK;
 
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -25,18 +32,18 @@ import org.jspecify.annotations.Nullable;
 public abstract class NetworkSocket extends Descriptor {
 
   /** The default values of options. Options that are not listed default to 0. */
-  private static final Map<String, Integer> USUAL = new LinkedHashMap<>();
+  private static final Map<String, Integer> DEFAULTS = new LinkedHashMap<>();
 
   static {
-    USUAL.put(option(SOL_SOCKET, SO_LINGER), -1);
-    USUAL.put(option(IPPROTO_IP, 33), 1); // IP_MULTICAST_TTL
-    USUAL.put(option(IPPROTO_IP, IP_MULTICAST_LOOP), 1);
-    USUAL.put(option(IPPROTO_IPV6, 18), 1); // IPV6_MULTICAST_HOPS
-    USUAL.put(option(IPPROTO_IPV6, 19), 1); // IPV6_MULTICAST_LOOP
-    USUAL.put(option(IPPROTO_TCP, 4), 7_200); // TCP_KEEPIDLE
-    USUAL.put(option(IPPROTO_TCP, 5), 75); // TCP_KEEPINTVL
-    USUAL.put(option(IPPROTO_TCP, 6), 9); // TCP_KEEPCNT
-    USUAL.put(option(IPPROTO_TCP, 12), 1); // TCP_QUICKACK
+    DEFAULTS.put(option(SOL_SOCKET, SO_LINGER), -1);
+    DEFAULTS.put(option(IPPROTO_IP, IP_MULTICAST_TTL), 1);
+    DEFAULTS.put(option(IPPROTO_IP, IP_MULTICAST_LOOP), 1);
+    DEFAULTS.put(option(IPPROTO_IPV6, IPV6_MULTICAST_HOPS), 1);
+    DEFAULTS.put(option(IPPROTO_IPV6, IPV6_MULTICAST_LOOP), 1);
+    DEFAULTS.put(option(IPPROTO_TCP, TCP_KEEPIDLE), 7_200);
+    DEFAULTS.put(option(IPPROTO_TCP, TCP_KEEPINTVL), 75);
+    DEFAULTS.put(option(IPPROTO_TCP, TCP_KEEPCNT), 9);
+    DEFAULTS.put(option(IPPROTO_TCP, TCP_QUICKACK), 1);
   }
 
   private static final byte[] LOCAL_IPV4 = {127, 0, 0, 1};
@@ -56,7 +63,7 @@ public abstract class NetworkSocket extends Descriptor {
   }
 
   /** Returns {@code host} without its host name, since the kernel knows only addresses. */
-  static InetAddress nameless(InetAddress host) {
+  static InetAddress withoutName(InetAddress host) {
     return address(host.getAddress());
   }
 
@@ -74,7 +81,7 @@ public abstract class NetworkSocket extends Descriptor {
 
   public final int get(int level, int name) {
     String option = option(level, name);
-    return options.getOrDefault(option, USUAL.getOrDefault(option, 0));
+    return options.getOrDefault(option, DEFAULTS.getOrDefault(option, 0));
   }
 
   public final void set(int level, int name, int value) {
@@ -144,7 +151,7 @@ public abstract class NetworkSocket extends Descriptor {
    * Returns whether {@code other} may bind the same port, because of IPV6_V6ONLY, SO_REUSEADDR or
    * SO_REUSEPORT.
    */
-  boolean shares(NetworkSocket other) {
+  boolean canSharePortWith(NetworkSocket other) {
     boolean isApart = (isOnlyIpv6() && !other.isIpv6) || (other.isOnlyIpv6() && !isIpv6);
     return isApart
         || (hasBoth(other, SO_REUSEADDR) && !isListening())
@@ -167,8 +174,8 @@ public abstract class NetworkSocket extends Descriptor {
     if (isBound()) {
       return -Errno.EINVAL;
     }
-    InetAddress own = host.isAnyLocalAddress() ? any() : nameless(host);
-    if (!own.isAnyLocalAddress() && !isMine(own)) {
+    InetAddress own = host.isAnyLocalAddress() ? any() : withoutName(host);
+    if (!own.isAnyLocalAddress() && !canBindTo(own)) {
       return -Errno.EADDRNOTAVAIL;
     }
     int taken = takePort(own, port);
@@ -179,7 +186,7 @@ public abstract class NetworkSocket extends Descriptor {
     return 0;
   }
 
-  boolean isMine(InetAddress host) {
+  boolean canBindTo(InetAddress host) {
     return host.isLoopbackAddress();
   }
 
@@ -197,7 +204,7 @@ public abstract class NetworkSocket extends Descriptor {
    */
   InetSocketAddress reach(InetSocketAddress to) {
     InetAddress host =
-        nameless(
+        withoutName(
             to.getAddress().isAnyLocalAddress()
                 ? InetAddress.getLoopbackAddress()
                 : to.getAddress());

@@ -18,17 +18,17 @@ public final class PipeEnd extends Descriptor {
   private static final int PIPE_BUF = 1 << 12;
 
   private final Bytes content;
-  private final boolean isToRead;
+  private final boolean isReadEnd;
   private @Nullable PipeEnd other;
 
-  private PipeEnd(Owner owner, Bytes content, boolean isToRead) {
+  private PipeEnd(Owner owner, Bytes content, boolean isReadEnd) {
     super(owner);
     this.content = content;
-    this.isToRead = isToRead;
+    this.isReadEnd = isReadEnd;
   }
 
   /** Creates a pipe and returns its read end, whose {@link #other} is the write end. */
-  public static PipeEnd make(Owner owner) {
+  public static PipeEnd create(Owner owner) {
     Bytes content = new Bytes();
     PipeEnd source = new PipeEnd(owner, content, true);
     PipeEnd sink = new PipeEnd(owner, content, false);
@@ -47,7 +47,7 @@ public final class PipeEnd extends Descriptor {
   @Override
   protected int events() {
     boolean isAlone = other().isClosed();
-    if (isToRead) {
+    if (isReadEnd) {
       return (content.size() > 0 ? POLLIN : 0) | (isAlone ? POLLHUP : 0);
     }
     return (hasRoom() ? POLLOUT : 0) | (isAlone ? POLLERR : 0);
@@ -57,8 +57,8 @@ public final class PipeEnd extends Descriptor {
     return content.size() <= MAX_BYTES - PIPE_BUF;
   }
 
-  public boolean isToRead() {
-    return isToRead;
+  public boolean isReadEnd() {
+    return isReadEnd;
   }
 
   @Override
@@ -68,7 +68,7 @@ public final class PipeEnd extends Descriptor {
 
   @Override
   public int read(ByteBuffer to) {
-    if (!isToRead) {
+    if (!isReadEnd) {
       return -Errno.EBADF;
     }
     if (content.size() == 0) {
@@ -84,7 +84,7 @@ public final class PipeEnd extends Descriptor {
 
   @Override
   public int peek(ByteBuffer to) {
-    return !isToRead || content.size() == 0 ? read(to) : content.peek(to);
+    return !isReadEnd || content.size() == 0 ? read(to) : content.peek(to);
   }
 
   /** Discards up to {@code most} bytes from a wakeup pipe, and returns the number discarded. */
@@ -96,7 +96,7 @@ public final class PipeEnd extends Descriptor {
 
   @Override
   public int write(ByteBuffer from) {
-    if (isToRead) {
+    if (isReadEnd) {
       return -Errno.EBADF;
     }
     if (isClosed() || other().isClosed()) {

@@ -34,7 +34,7 @@ public final class Ports<S extends NetworkSocket> {
    */
   int bind(S socket, InetAddress host, int port) {
     int own = port == 0 ? free() : port;
-    if (own == 0 || at(host, own).stream().anyMatch(other -> !other.shares(socket))) {
+    if (own == 0 || at(host, own).stream().anyMatch(other -> !other.canSharePortWith(socket))) {
       return -Errno.EADDRINUSE;
     }
     add(socket, own);
@@ -70,7 +70,7 @@ public final class Ports<S extends NetworkSocket> {
         .toList();
   }
 
-  void leave(S socket) {
+  void unbind(S socket) {
     List<S> others = bound.get(socket.local().getPort());
     if (others != null && others.remove(socket) && others.isEmpty()) {
       bound.remove(socket.local().getPort());

@@ -97,16 +97,16 @@ public final class StreamSocket extends NetworkSocket {
     this.ports = ports;
     set(SOL_SOCKET, SO_SNDBUF, 1 << 13);
     set(SOL_SOCKET, SO_RCVBUF, 1 << 16);
-    this.lane = new Lane(network, this::link, this::breakBoth);
+    this.lane = new Lane(network, this::link, this::resetBothEnds);
   }
 
   /** Creates an unconnected TCP socket. */
-  public static StreamSocket make(LoopbackNetwork network, Owner owner, boolean isIpv6) {
+  public static StreamSocket create(LoopbackNetwork network, Owner owner, boolean isIpv6) {
     return new StreamSocket(network, network.streams(), owner, isIpv6);
   }
 
   /** Creates an unconnected Unix domain stream socket. See {@link SocketPaths}. */
-  public static StreamSocket makeLocal(LoopbackNetwork network, Owner owner) {
+  public static StreamSocket createLocal(LoopbackNetwork network, Owner owner) {
     return new StreamSocket(network, network.paths().ports(), owner, false);
   }
 
@@ -170,7 +170,8 @@ public final class StreamSocket extends NetworkSocket {
     }
     boolean isTaken =
         ports.at(local().getAddress(), local().getPort()).stream()
-            .anyMatch(other -> other != this && other.isListening() && !other.shares(this));
+            .anyMatch(
+                other -> other != this && other.isListening() && !other.canSharePortWith(this));
     if (isTaken) {
       return -Errno.EADDRINUSE;
     }
@@ -315,7 +316,7 @@ public final class StreamSocket extends NetworkSocket {
   }
 
   /** Returns whether a write of {@code bytes} bytes would be accepted in full now. */
-  public boolean takes(int bytes) {
+  public boolean hasRoomFor(int bytes) {
     return state == State.CONNECTED
         && error == 0
         && !isClosed()
@@ -468,7 +469,7 @@ public final class StreamSocket extends NetworkSocket {
     refuse(Errno.ECONNREFUSED);
   }
 
-  private void breakBoth() {
+  private void resetBothEnds() {
     reset();
     if (peer != null) {
       peer.reset();
@@ -503,9 +504,9 @@ public final class StreamSocket extends NetworkSocket {
       shutOutput();
     }
     if (isAccepted && hasEndedFirst && !isReset) {
-      network.scheduler().after(KEPT_NANOS, () -> ports.leave(this));
+      network.scheduler().after(KEPT_NANOS, () -> ports.unbind(this));
     } else {
-      ports.leave(this);
+      ports.unbind(this);
     }
   }
 }

@@ -57,8 +57,8 @@ public final class UdpSocket extends NetworkSocket {
   }
 
   @Override
-  boolean isMine(InetAddress host) {
-    return super.isMine(host) || host.isMulticastAddress();
+  boolean canBindTo(InetAddress host) {
+    return super.canBindTo(host) || host.isMulticastAddress();
   }
 
   @Override
@@ -125,7 +125,7 @@ public final class UdpSocket extends NetworkSocket {
     return memberships.remove(one) ? 0 : -Errno.EADDRNOTAVAIL;
   }
 
-  private boolean hears(InetAddress group, InetAddress source) {
+  private boolean acceptsMulticast(InetAddress group, InetAddress source) {
     return memberships.contains(new Membership(group, null))
         || memberships.contains(new Membership(group, source));
   }
@@ -164,7 +164,8 @@ public final class UdpSocket extends NetworkSocket {
     if (host.isMulticastAddress()) {
       for (UdpSocket member : network.datagrams().at(host, target.getPort())) {
         boolean isOwn = member.owner().equals(owner());
-        if (member.hears(host, from) && (!isOwn || get(IPPROTO_IP, IP_MULTICAST_LOOP) != 0)) {
+        if (member.acceptsMulticast(host, from)
+            && (!isOwn || get(IPPROTO_IP, IP_MULTICAST_LOOP) != 0)) {
           sendTo(member, sent);
         }
       }
@@ -263,6 +264,6 @@ public final class UdpSocket extends NetworkSocket {
 
   @Override
   protected void closing() {
-    network.datagrams().leave(this);
+    network.datagrams().unbind(this);
   }
 }

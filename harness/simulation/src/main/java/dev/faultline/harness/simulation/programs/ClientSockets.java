@@ -24,7 +24,8 @@ public record ClientSockets(LoopbackNetwork network, Owner owner) implements Cli
 
   @Override
   public Wire dial(InetSocketAddress server, Listener listener) {
-    return new Connection(StreamSocket.make(network, owner, /* isIpv6= */ false), server, listener);
+    return new Connection(
+        StreamSocket.create(network, owner, /* isIpv6= */ false), server, listener);
   }
 
   @Override

@@ -17,65 +17,65 @@ class EpollTest {
 
   private static final Owner OWNER = () -> "n1";
 
-  private final Epoll choice = new Epoll(OWNER);
+  private final Epoll epoll = new Epoll(OWNER);
   private final EventFd counter = new EventFd(OWNER, 0, false);
 
-  private List<Long> told(int most) {
-    List<Long> told = new ArrayList<>();
-    choice.list(most, (_, data, ready) -> told.add(data));
-    return told;
+  private List<Long> reported(int most) {
+    List<Long> reported = new ArrayList<>();
+    epoll.list(most, (_, data, ready) -> reported.add(data));
+    return reported;
   }
 
   @Test
   void aFileIsToldOfAsLongAsItIsReady() {
-    choice.control(ADD, 1, counter, POLLIN, 7);
-    assertThat(told(9)).isEmpty();
+    epoll.control(ADD, 1, counter, POLLIN, 7);
+    assertThat(reported(9)).isEmpty();
     counter.set();
-    assertThat(told(9)).containsExactly(7L);
-    assertThat(told(9)).containsExactly(7L);
+    assertThat(reported(9)).containsExactly(7L);
+    assertThat(reported(9)).containsExactly(7L);
     counter.clear();
-    assertThat(told(9)).isEmpty();
+    assertThat(reported(9)).isEmpty();
   }
 
   @Test
   void newsAreToldOfOnce() {
     counter.set();
-    choice.control(ADD, 1, counter, POLLIN | NEWS, 7);
-    assertThat(told(9)).containsExactly(7L);
-    assertThat(told(9)).isEmpty();
+    epoll.control(ADD, 1, counter, POLLIN | NEWS, 7);
+    assertThat(reported(9)).containsExactly(7L);
+    assertThat(reported(9)).isEmpty();
     counter.set();
-    assertThat(told(9)).as("there is more of it").containsExactly(7L);
-    choice.control(CHANGE, 1, counter, POLLIN | NEWS, 8);
-    assertThat(told(9)).as("it is asked for anew").containsExactly(8L);
+    assertThat(reported(9)).as("there is more of it").containsExactly(7L);
+    epoll.control(CHANGE, 1, counter, POLLIN | NEWS, 8);
+    assertThat(reported(9)).as("it is asked for anew").containsExactly(8L);
   }
 
   @Test
   void oneThatIsToldOfOnceIsQuietUntilItIsChanged() {
-    choice.control(ADD, 1, counter, POLLIN | ONCE, 7);
+    epoll.control(ADD, 1, counter, POLLIN | ONCE, 7);
     counter.set();
-    assertThat(told(9)).containsExactly(7L);
+    assertThat(reported(9)).containsExactly(7L);
     counter.set();
-    assertThat(told(9)).isEmpty();
-    choice.control(CHANGE, 1, counter, POLLIN | ONCE, 7);
-    assertThat(told(9)).containsExactly(7L);
+    assertThat(reported(9)).isEmpty();
+    epoll.control(CHANGE, 1, counter, POLLIN | ONCE, 7);
+    assertThat(reported(9)).containsExactly(7L);
   }
 
   @Test
   void whatDidNotFitComesFirstNextTime() {
     for (int i = 0; i < 3; i++) {
       EventFd each = new EventFd(OWNER, 1, false);
-      choice.control(ADD, i, each, POLLIN, i);
+      epoll.control(ADD, i, each, POLLIN, i);
     }
-    assertThat(told(2)).containsExactly(0L, 1L);
-    assertThat(told(2)).containsExactly(2L, 0L);
-    assertThat(told(2)).containsExactly(1L, 2L);
+    assertThat(reported(2)).containsExactly(0L, 1L);
+    assertThat(reported(2)).containsExactly(2L, 0L);
+    assertThat(reported(2)).containsExactly(1L, 2L);
   }
 
   @Test
   void aClosedFileIsForgotten() {
-    choice.control(ADD, 1, counter, POLLIN, 7);
+    epoll.control(ADD, 1, counter, POLLIN, 7);
     counter.close();
-    assertThat(told(9)).isEmpty();
-    assertThat(choice.control(ADD, 1, new EventFd(OWNER, 0, false), POLLIN, 7)).isZero();
+    assertThat(reported(9)).isEmpty();
+    assertThat(epoll.control(ADD, 1, new EventFd(OWNER, 0, false), POLLIN, 7)).isZero();
   }
 }

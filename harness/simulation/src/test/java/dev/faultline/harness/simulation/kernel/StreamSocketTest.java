@@ -33,15 +33,15 @@ class StreamSocketTest {
           scheduler,
           new SimulatedNetwork(scheduler, new SplittableRandom(1), WorldSettings.CALM),
           scheduler::nowNanos);
-  private final StreamSocket listener = make("server");
-  private final StreamSocket client = make("client");
+  private final StreamSocket listener = create("server");
+  private final StreamSocket client = create("client");
 
-  private StreamSocket make(String name) {
-    return make(() -> name);
+  private StreamSocket create(String name) {
+    return create(() -> name);
   }
 
-  private StreamSocket make(Owner owner) {
-    return StreamSocket.make(network, owner, /* isIpv6= */ false);
+  private StreamSocket create(Owner owner) {
+    return StreamSocket.create(network, owner, /* isIpv6= */ false);
   }
 
   @BeforeEach
@@ -61,13 +61,13 @@ class StreamSocketTest {
   @Test
   void socketsFailWhenAllEphemeralPortsAreInUse() {
     InetAddress loopback = InetAddress.getLoopbackAddress();
-    StreamSocket last = make("other");
-    for (StreamSocket next = last; next.bind(loopback, 0) == 0; next = make("other")) {
+    StreamSocket last = create("other");
+    for (StreamSocket next = last; next.bind(loopback, 0) == 0; next = create("other")) {
       last = next;
     }
 
-    assertThat(make("other").bind(loopback, 0)).isEqualTo(-Errno.EADDRINUSE);
-    assertThat(make("other").listen(1)).isEqualTo(-Errno.EADDRINUSE);
+    assertThat(create("other").bind(loopback, 0)).isEqualTo(-Errno.EADDRINUSE);
+    assertThat(create("other").listen(1)).isEqualTo(-Errno.EADDRINUSE);
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.EADDRNOTAVAIL);
     last.close();
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isZero();
@@ -125,7 +125,7 @@ class StreamSocketTest {
     network.losePower(server.owner());
     scheduler.runUntilIdle();
     assertThat(read(client)).isEqualTo(-Errno.ECONNRESET);
-    StreamSocket next = make("server");
+    StreamSocket next = create("server");
     assertThat(next.bind(InetAddress.getLoopbackAddress(), PORT)).isZero();
   }
 
@@ -136,7 +136,7 @@ class StreamSocketTest {
     listener.close();
     server.close();
     scheduler.runFor(Duration.ofSeconds(30));
-    StreamSocket next = make("server");
+    StreamSocket next = create("server");
     assertThat(next.bind(InetAddress.getLoopbackAddress(), PORT)).isEqualTo(-Errno.EADDRINUSE);
     scheduler.runFor(Duration.ofSeconds(40));
     assertThat(next.bind(InetAddress.getLoopbackAddress(), PORT)).isZero();
@@ -150,7 +150,7 @@ class StreamSocketTest {
     scheduler.runUntilIdle();
     assertThat(client.ready()).isEqualTo(OVER | POLLERR | POLLRDHUP);
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isEqualTo(-Errno.ECONNREFUSED);
-    StreamSocket next = make("server");
+    StreamSocket next = create("server");
     next.bind(InetAddress.getLoopbackAddress(), PORT);
     next.listen(1);
     assertThat(client.connect(LoopbackNetwork.loopback(PORT))).isZero();

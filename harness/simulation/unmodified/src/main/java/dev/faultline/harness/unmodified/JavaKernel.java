@@ -133,7 +133,7 @@ final class JavaKernel implements Kernel {
   @Override
   public int socket(boolean ipv6, boolean stream, boolean reuse, boolean fastLoopback) {
     NetworkSocket made =
-        stream ? StreamSocket.make(network, here(), ipv6) : new UdpSocket(network, here(), ipv6);
+        stream ? StreamSocket.create(network, here(), ipv6) : new UdpSocket(network, here(), ipv6);
     made.set(SOL_SOCKET, SO_REUSEADDR, reuse ? 1 : 0);
     return files.open(made);
   }
@@ -283,7 +283,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public int localSocket() {
-    return files.open(StreamSocket.makeLocal(network, here()));
+    return files.open(StreamSocket.createLocal(network, here()));
   }
 
   @Override
@@ -518,7 +518,7 @@ final class JavaKernel implements Kernel {
 
   @Override
   public long pipe(boolean blocking) {
-    PipeEnd source = PipeEnd.make(here());
+    PipeEnd source = PipeEnd.create(here());
     return (long) files.open(source) << Integer.SIZE | files.open(source.other());
   }
 
@@ -593,7 +593,7 @@ final class JavaKernel implements Kernel {
   public void wake(int file) {
     Descriptor on = files.find(file);
     if (on != null) {
-      on.tell(POLLHUP);
+      on.notifyWatchers(POLLHUP);
     }
   }
 

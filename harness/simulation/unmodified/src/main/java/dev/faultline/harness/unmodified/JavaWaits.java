@@ -43,7 +43,7 @@ final class JavaWaits {
       }
       return ready;
     } finally {
-      on.leave(watcher);
+      on.unwatch(watcher);
       if (wasInterrupted) {
         me.interrupt();
       }
@@ -67,7 +67,7 @@ final class JavaWaits {
         LockSupport.parkNanos(on, nanos);
       }
     } finally {
-      on.leave(watcher);
+      on.unwatch(watcher);
     }
   }
 

@@ -274,7 +274,7 @@ final class FdCalls implements SyscallHandler {
   }
 
   private static int accessMode(Descriptor descriptor) {
-    return descriptor instanceof PipeEnd pipe ? (pipe.isToRead() ? O_RDONLY : O_WRONLY) : O_RDWR;
+    return descriptor instanceof PipeEnd pipe ? (pipe.isReadEnd() ? O_RDONLY : O_WRONLY) : O_RDWR;
   }
 
   /** Implements ioctl(2). TIOCOUTQ always reports an empty send queue. */

@@ -37,7 +37,7 @@ final class PipeCalls implements SyscallHandler {
     if ((flags & ~(O_DIRECT | OpenDescriptor.CREATION_FLAGS)) != 0) {
       return -Errno.EINVAL;
     }
-    PipeEnd source = PipeEnd.make(call.process().node());
+    PipeEnd source = PipeEnd.create(call.process().node());
     ByteBuffer fds = Structs.allocate(2 * Integer.BYTES);
     fds.putInt(OpenDescriptor.open(call, source, flags));
     fds.putInt(OpenDescriptor.open(call, source.other(), flags));

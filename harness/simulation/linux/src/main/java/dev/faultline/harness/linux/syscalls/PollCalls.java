@@ -132,7 +132,7 @@ final class PollCalls implements SyscallHandler {
     if (!call.isRetry()) {
       Descriptor.Watcher watcher = OpenDescriptor.waker(call, events);
       target.watch(watcher);
-      call.onCompletion(() -> target.leave(watcher));
+      call.onCompletion(() -> target.unwatch(watcher));
     }
   }
 

@@ -101,7 +101,8 @@ final class SocketCalls implements SyscallHandler {
     boolean isIpv6 = family == AF_INET6;
     LinuxNode owner = call.process().node();
     if (type == SOCK_STREAM && (protocol == 0 || protocol == IPPROTO_TCP)) {
-      return OpenDescriptor.open(call, StreamSocket.make(network, owner, isIpv6), call.argument(1));
+      return OpenDescriptor.open(
+          call, StreamSocket.create(network, owner, isIpv6), call.argument(1));
     }
     if (type == SOCK_DGRAM && (protocol == 0 || protocol == IPPROTO_UDP)) {
       return OpenDescriptor.open(call, new UdpSocket(network, owner, isIpv6), call.argument(1));

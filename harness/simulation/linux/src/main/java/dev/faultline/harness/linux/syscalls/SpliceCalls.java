@@ -107,7 +107,7 @@ final class SpliceCalls implements SyscallHandler {
       return -Errno.EBADF;
     }
     IoVector parts = IoVector.read(call, iov, (int) call.argument(2));
-    return end.isToRead()
+    return end.isReadEnd()
         ? transfers.read(call, pipe, parts, 0)
         : transfers.write(call, pipe, parts, 0);
   }

@@ -118,7 +118,8 @@ public final class GoIoFastPath {
         int entry = index * ENTRY;
         table[entry] = each.number;
         table[entry + STATE] = state(page, index, file);
-        boolean acceptsWrites = file instanceof StreamSocket socket && socket.takes(QUEUE_BYTES);
+        boolean acceptsWrites =
+            file instanceof StreamSocket socket && socket.hasRoomFor(QUEUE_BYTES);
         table[entry + ACCEPTS_WRITES] = acceptsWrites ? 1 : 0;
         index++;
       } else {

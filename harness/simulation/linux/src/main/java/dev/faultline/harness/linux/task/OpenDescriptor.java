@@ -131,7 +131,7 @@ public final class OpenDescriptor extends OpenFile {
       Descriptor.Watcher watcher = waker(call, events);
       descriptor.watch(watcher);
       call.onCompletion(() -> {
-        descriptor.leave(watcher);
+        descriptor.unwatch(watcher);
         release();
       });
       if (timeoutNanos > 0) {
@@ -145,7 +145,7 @@ public final class OpenDescriptor extends OpenFile {
   public long awaitEither(Call call, Descriptor other) {
     Descriptor.Watcher watcher = waker(call, POLLOUT);
     other.watch(watcher);
-    call.onCompletion(() -> other.leave(watcher));
+    call.onCompletion(() -> other.unwatch(watcher));
     return await(call, POLLIN, 0);
   }
 
@@ -154,7 +154,7 @@ public final class OpenDescriptor extends OpenFile {
     if (!call.isRetry()) {
       Descriptor.Watcher watcher = waker(call, POLLOUT);
       other.watch(watcher);
-      call.onCompletion(() -> other.leave(watcher));
+      call.onCompletion(() -> other.unwatch(watcher));
     }
     return await(call, 0, 0);
   }
