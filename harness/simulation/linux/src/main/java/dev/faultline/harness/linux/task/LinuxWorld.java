@@ -108,7 +108,11 @@ public final class LinuxWorld implements AutoCloseable {
 
   /** Lets a thread that is not in a call sleep, and then makes it runnable. */
   void makeReadyAfter(long delayNanos, LinuxThread thread) {
-    var _ = scheduler.forAnyThread().after(delayNanos, () -> makeReady(thread));
+    if (delayNanos == 0) {
+      makeReady(thread);
+    } else {
+      var _ = scheduler.forAnyThread().after(delayNanos, () -> makeReady(thread));
+    }
   }
 
   /** Ends a node's pause and puts its parked threads on the run queue. */

@@ -69,6 +69,16 @@ final class PollingBackoff {
   /** The longest sleep of a preempted thread. It is about the CPU time that the thread has used. */
   private static final long MAX_SPIN_DELAY_NANOS = Duration.ofMillis(64).toNanos();
 
+  /**
+   * How many preemptions in a row only cost {@link #PREEMPTION_NANOS}. A spin lock is soon
+   * released.
+   */
+  private static final int FREE_PREEMPTIONS = 16;
+
+  /** The virtual time charged to a thread that was preempted in a busy loop. */
+  static final long PREEMPTION_NANOS = Duration.ofMillis(1).toNanos();
+
+  private int preemptions;
   private int rdtscs;
   private long spinDelayNanos;
   private int polls;
@@ -79,6 +89,7 @@ final class PollingBackoff {
    */
   long delayAfter(SystemCall call, long result, boolean hasBlocked) {
     rdtscs = 0;
+    preemptions = 0;
     spinDelayNanos = 0;
     boolean isPoll =
         result == -Errno.EAGAIN
@@ -99,9 +110,13 @@ final class PollingBackoff {
     return ++rdtscs % RDTSCS_PER_POLL == 0 ? countPoll() : 0;
   }
 
-  /** Returns how long the thread must sleep after {@link BusyLoopWatchdog} has preempted it. */
+  /**
+   * Returns how long the thread must sleep after {@link BusyLoopWatchdog} has preempted it, or 0.
+   */
   long delayAfterPreemption() {
-    spinDelayNanos = Math.clamp(2 * spinDelayNanos, MAX_DELAY_NANOS, MAX_SPIN_DELAY_NANOS);
+    if (++preemptions > FREE_PREEMPTIONS) {
+      spinDelayNanos = Math.clamp(2 * spinDelayNanos, PREEMPTION_NANOS, MAX_SPIN_DELAY_NANOS);
+    }
     return spinDelayNanos;
   }
 

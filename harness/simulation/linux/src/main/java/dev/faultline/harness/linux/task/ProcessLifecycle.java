@@ -140,6 +140,7 @@ public final class ProcessLifecycle {
             return false;
           }
           if (stop == SIGSTOP && world.watchdog().hasInterrupted(thread)) {
+            world.scheduler().pass(PollingBackoff.PREEMPTION_NANOS);
             world.makeReadyAfter(thread.polling().delayAfterPreemption(), thread);
             return false;
           }
