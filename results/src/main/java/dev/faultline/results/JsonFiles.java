@@ -20,6 +20,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -93,15 +96,43 @@ public final class JsonFiles {
   private static final class TreeWriter extends ValueSerializer<Json> {
     @Override
     public void serialize(Json value, JsonGenerator out, SerializationContext context) {
-      context.writeValue(out, TREES.readTree(JsonWriter.toString(value)));
+      context.writeValue(out, TREES.readTree(JsonWriter.toString(withValidNames(value))));
     }
+
+    private static Json withValidNames(Json value) {
+      if (value instanceof Json.Obj(Map<String, Json> members)) {
+        Map<String, Json> renamed = new LinkedHashMap<>();
+        members.forEach((name, member) -> renamed.put(validName(name), withValidNames(member)));
+        return new Json.Obj(renamed);
+      }
+      return value instanceof Json.Array(List<Json> elements)
+          ? new Json.Array(elements.stream().map(TreeWriter::withValidNames).toList())
+          : value;
+    }
+  }
+
+  private static final class KeyWriter extends ValueSerializer<String> {
+    @Override
+    public void serialize(String key, JsonGenerator out, SerializationContext context) {
+      out.writeName(validName(key));
+    }
+  }
+
+  /**
+   * Spells out the lone surrogates in a member's name, such as an assertion's message. Jackson
+   * rejects them in names, even as JSON escapes.
+   */
+  private static String validName(String name) {
+    return name.codePoints().anyMatch(point -> Character.getType(point) == Character.SURROGATE)
+        ? ControlCharacters.escape(name)
+        : name;
   }
 
   private static final class TreeReader extends ValueDeserializer<Json.Obj> {
     @Override
     public Json.Obj deserialize(JsonParser in, DeserializationContext context) {
       return in.currentToken() == JsonToken.START_OBJECT
-          ? (Json.Obj) JsonReader.parse(TREES.readTree(in).toString())
+          ? (Json.Obj) JsonReader.parse(ControlCharacters.escape(TREES.readTree(in).toString()))
           : (Json.Obj) context.handleUnexpectedToken(Json.Obj.class, in);
     }
   }
@@ -148,6 +179,7 @@ public final class JsonFiles {
           .addModule(
               new SimpleModule("json-tree")
                   .addSerializer(Json.class, new TreeWriter())
+                  .addKeySerializer(String.class, new KeyWriter())
                   .addDeserializer(Json.Obj.class, new TreeReader())
                   .addSerializer(About.class, new AboutWriter())
                   .addDeserializer(About.class, new AboutReader()))
