@@ -7,6 +7,8 @@ options:
 program: nats-server
 arguments: [--jetstream, --store_dir, "{data}", --server_name, "{node}", --addr, 127.0.0.1, --port, "{client.port}",
   --cluster_name, faultline, --cluster, "nats://{peer}", --routes, "{cluster:nats://ADDRESS}"]
+environment:
+  ANTITHESIS_OUTPUT_DIR: ""  # left unset in simulations, so that the seeds in docs/findings reproduce
 peers: direct
 run: {nodes: 3, workload: set, faults: [kill, pause]}
 

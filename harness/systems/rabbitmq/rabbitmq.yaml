@@ -4,6 +4,7 @@ program: ./node.sh
 arguments: ["{data}", -name, "{node}@127.0.0.1", -setcookie, faultline, -erl_epmd_port, "{peer.port}",
   -kernel, inet_dist_use_interface, "{{127,0,0,1}}", -kernel, net_ticktime, "4"]
 environment:
+  ANTITHESIS_OUTPUT_DIR: ""  # left unset in simulations, so that the seeds in docs/findings reproduce
   PEERS: "{cluster:NODE HOST PORT}"
   RABBITMQ_NODENAME: "{node}@127.0.0.1"
   RABBITMQ_USE_LONGNAME: "true"

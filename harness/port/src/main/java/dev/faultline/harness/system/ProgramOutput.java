@@ -134,6 +134,20 @@ public record ProgramOutput(Path directory) {
   }
 
   /**
+   * Adds {@code variables} to the launch of a simulated node, except for {@value
+   * #DIRECTORY_VARIABLE} if the launch sets it to the empty string. Every variable affects the
+   * memory layout of a Linux program, and so the run that a seed produces; systems with published
+   * seeds opt out in this way.
+   */
+  public static Launch addToSimulated(Launch launch, Map<String, String> variables) {
+    Map<String, String> all = new LinkedHashMap<>(launch.with(variables).environment());
+    if ("".equals(launch.environment().get(DIRECTORY_VARIABLE))) {
+      all.remove(DIRECTORY_VARIABLE);
+    }
+    return new Launch(launch.words(), all);
+  }
+
+  /**
    * Returns the environment variables for a test command.
    *
    * @param seenAt the directory's path as the command sees it

@@ -7,6 +7,7 @@ import dev.faultline.checkers.assertions.AssertionReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,17 @@ class ProgramOutputTest {
         .extracting(Assertion::message)
         .hasSize(33)
         .containsSubsequence("node 1", "node 2", "node 10", "node 11");
+  }
+
+  @Test
+  void aSimulatedNodeCanOptOutOfTheOutputDirectory() {
+    Launch launch = Launch.of(List.of("server"));
+    Map<String, String> variables = ProgramOutput.ofNode("/out");
+    assertThat(ProgramOutput.addToSimulated(launch, variables).environment())
+        .containsEntry("ANTITHESIS_OUTPUT_DIR", "/out");
+    Launch optedOut = launch.with(Map.of("ANTITHESIS_OUTPUT_DIR", ""));
+    assertThat(ProgramOutput.addToSimulated(optedOut, variables).environment())
+        .containsOnlyKeys(ProgramOutput.ASSERTIONS_VARIABLE);
   }
 
   private static void fail(@Nullable String file, String message) throws IOException {

@@ -283,7 +283,7 @@ public final class ProgramCluster extends VirtualCluster {
     String name = node.node();
     return new NodeMachine.Setup(
         name,
-        system.process(node, options).with(output(name)),
+        ProgramOutput.addToSimulated(system.process(node, options), output(name)),
         Path.of(node.dataDirectory()),
         scratch.path().resolve(name + OUTPUT),
         log(name),
