@@ -107,7 +107,7 @@ class SimulationArchitectureTest {
                       (JavaClass type) ->
                           type.getInstanceofChecks().stream()
                               .anyMatch(check ->
-                                  check.getRawType().isAssignableTo(SimulatedSystem.class)))));
+                                  check.getRawType().isEquivalentTo(SimulatedSystem.class)))));
 
   private static boolean makesUnordered(JavaAccess<?> access) {
     if (!(access.getTarget() instanceof CodeUnitAccessTarget target)) {
