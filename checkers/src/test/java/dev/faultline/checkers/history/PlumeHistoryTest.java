@@ -32,6 +32,7 @@ class PlumeHistoryTest {
           INVALID | session order            | w(1,1,0,0) r(1,0,0,1)
           INVALID | fractured read           | w(1,1,0,0) r(1,1,1,1) w(2,1,0,0) r(2,0,1,1)
           INVALID | aborted read             | w(1,7,0,-1) r(1,7,1,1)
+          INVALID | value from nowhere       | w(1,1,0,0) r(1,9,1,1)
           VALID   | an aborted reader        | w(1,1,0,0) r(1,9,0,-1) r(1,1,0,1)
           INVALID | explicit initial state   | w(1,0,5,0) w(1,1,0,1) r(1,0,0,2)
           VALID   | ids within each session  | w(1,1,0,0) r(1,0,1,0)
