@@ -63,6 +63,9 @@ final class ElleBenchmark extends LabCommand {
       description = "share of the writes before which no read of the key is inserted. Default: 1")
   double blindWrites = 1;
 
+  @Option(names = "--skip-fast-pass", description = "do not measure the fast pass for comparison")
+  boolean skipsFastPass;
+
   @Option(names = "--rounds", description = "rounds for each model. Default: 3")
   int rounds = 3;
 
@@ -114,9 +117,6 @@ final class ElleBenchmark extends LabCommand {
     long lines = CheckBenchmark.cpuNanos();
     readLines(file);
     long baseline = CheckBenchmark.cpuNanos() - lines;
-    long fastStart = CheckBenchmark.cpuNanos();
-    CheckResult fast = checker.fastPassOnly().check(file, budget);
-    double fastSeconds = (CheckBenchmark.cpuNanos() - fastStart) / NANOS_PER_SECOND;
     heapPools().forEach(MemoryPoolMXBean::resetPeakUsage);
     long wall = System.nanoTime();
     long cpu = CheckBenchmark.cpuNanos();
@@ -127,18 +127,26 @@ final class ElleBenchmark extends LabCommand {
         .printf(
             Locale.ROOT,
             "  %-7s  %,9.0f transactions a CPU second  CPU %.2f s  wall %.2f s%n"
-                + "           columns %,.0f MB  heap peak %,.0f MB  %.1f × reading the lines%n"
-                + "           %.2f × the fast pass (%s, CPU %.2f s)%n",
+                + "           columns %,.0f MB  heap peak %,.0f MB  %.1f × reading the lines%n",
             result.verdict().word(),
             transactions / cpuSeconds,
             cpuSeconds,
             wallSeconds,
             result.peakBytes() / BYTES_PER_MB,
             heapPools().mapToLong(pool -> pool.getPeakUsage().getUsed()).sum() / BYTES_PER_MB,
-            cpuSeconds * NANOS_PER_SECOND / Math.max(1, baseline),
-            cpuSeconds / fastSeconds,
-            fast.verdict().word(),
-            fastSeconds);
+            cpuSeconds * NANOS_PER_SECOND / Math.max(1, baseline));
+    if (!skipsFastPass) {
+      long start = CheckBenchmark.cpuNanos();
+      CheckResult fast = checker.fastPassOnly().check(file, budget);
+      double fastSeconds = (CheckBenchmark.cpuNanos() - start) / NANOS_PER_SECOND;
+      out()
+          .printf(
+              Locale.ROOT,
+              "           %.2f × the fast pass (%s, CPU %.2f s)%n",
+              cpuSeconds / fastSeconds,
+              fast.verdict().word(),
+              fastSeconds);
+    }
   }
 
   private static void readLines(Path file) throws IOException {
