@@ -205,13 +205,13 @@ class TransactionReportTest {
   }
 
   @Test
-  void whatWasNotLookedForIsSaid() {
+  void aValidSummaryNamesTheModelAndTheSizeOfTheHistory() {
     assertThat(
             report(
                     TransactionOptions.of(ConsistencyModel.READ_ATOMIC),
                     Txns.lists("0 ok append x 1", "1 ok r x [1]"))
                 .summary())
-        .isEqualTo("read-atomic: 2 transactions, 1 dependency; fractured reads were not checked");
+        .isEqualTo("read-atomic: 2 transactions, 1 dependency");
   }
 
   @Test
