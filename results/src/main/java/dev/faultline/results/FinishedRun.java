@@ -162,7 +162,7 @@ public record FinishedRun(
       advice.add(
           "The clients could not read the data back. Check the errors in the report, and the read"
               + " request in the system file.");
-    } else if (onlyTheCheckFellShort()) {
+    } else if (isUnknownOnlyDueToCheckers()) {
       advice.add(
           "The history is complete, but checking it did not finish. Raise check-time in the run's"
               + " scenario.yaml and use the recheck command, or run again with fewer operations"
@@ -177,7 +177,7 @@ public record FinishedRun(
     return advice;
   }
 
-  private boolean onlyTheCheckFellShort() {
+  private boolean isUnknownOnlyDueToCheckers() {
     String given = summary.reason();
     List<CheckResult> unknown =
         results.stream().filter(each -> each.verdict() instanceof Verdict.Unknown).toList();

@@ -54,7 +54,7 @@ public final class ElectionChecker implements Checker {
     long startNanos = System.nanoTime();
     History history = recording.history();
     HoldReader read = new HoldReader(history, Vocabulary.ELECTION);
-    LastWords words = LastWords.read(history);
+    ProclamationChecker words = ProclamationChecker.read(history);
     List<Finding> findings =
         new ArrayList<>(LockChecker.violations(history, read, Vocabulary.ELECTION));
     findings.addAll(words.findings);

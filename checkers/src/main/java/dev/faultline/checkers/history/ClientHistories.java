@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * timestamps are treated as concurrent, so invocations come first. Processes keep their numbers
  * unless two files use the same one. In that case all are renumbered by process and file name.
  */
-final class ClientHistories extends MadeText {
+final class ClientHistories extends GeneratedTextStream {
 
   /** A cursor over one client's history. */
   private static final class Client {

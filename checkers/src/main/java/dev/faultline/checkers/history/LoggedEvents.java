@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * 2026-03-04 05:06:07 INFO history: {"process":1,"type":"invoke","f":"write","value":1}
  * }</pre>
  */
-final class LoggedEvents extends MadeText {
+final class LoggedEvents extends GeneratedTextStream {
 
   private static final Pattern OBJECT = Pattern.compile("\\{\\s*[\":]");
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Extracts a history from a fenced code block in Markdown, such as the text of an issue. All other
  * lines are replaced by blank lines.
  */
-final class MarkdownFences extends MadeText {
+final class MarkdownFences extends GeneratedTextStream {
 
   private static final Pattern FENCE = Pattern.compile("(?m)^[ \\t]*(```+|~~~+).*$");
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * members, and the delimiter may be a comma, semicolon, tab or vertical bar. Each row becomes a
  * JSON object with the same line number.
  */
-final class OperationTable extends MadeText {
+final class OperationTable extends GeneratedTextStream {
 
   private static final List<Character> DELIMITERS = List.of(',', ';', '\t', '|');
 

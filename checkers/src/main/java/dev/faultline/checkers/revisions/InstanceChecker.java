@@ -91,7 +91,7 @@ final class InstanceChecker {
   private final Set<String> shared = new HashSet<>();
 
   private final SortedMap<String, Instance> instances = new TreeMap<>();
-  private final List<BrokenPromise> violations = new ArrayList<>();
+  private final List<InvariantViolation> violations = new ArrayList<>();
   private long calmSinceNanos;
   private long lastAnswerNanos;
   private int faults;
@@ -107,7 +107,7 @@ final class InstanceChecker {
         .forEach(shared::add);
   }
 
-  static List<BrokenPromise> judge(Recorded recorded) {
+  static List<InvariantViolation> judge(Recorded recorded) {
     InstanceChecker judge = new InstanceChecker(recorded);
     for (int i = 0; i < judge.history.size(); i++) {
       if (judge.history.process(i) == Event.NEMESIS) {
@@ -269,7 +269,7 @@ final class InstanceChecker {
     String claim = "client " + history.process(event) + " " + what.formatted(instance.name, moment);
     int other = instance.leave < 0 ? instance.lastRenewal : instance.leave;
     About about = About.NOTHING.withValue(instance.name, Json.NULL);
-    violations.add(new BrokenPromise(kind, claim, about, other, history.counterpart(event)));
+    violations.add(new InvariantViolation(kind, claim, about, other, history.counterpart(event)));
   }
 
   /** Returns whether {@code instance} is guaranteed to be registered until {@code event}. */

@@ -10,10 +10,10 @@ import java.util.Map;
 /** Checks multi-key reads against the state of the store at the revision that they returned. */
 record ReadChecker(KnownChanges known) {
 
-  /** Checks one read, and throws {@code BrokenPromise} if its result is impossible. */
+  /** Checks one read, and throws {@code InvariantViolation} if its result is impossible. */
   void judge(Read read) {
     if (read.revision() < read.floor()) {
-      throw new BrokenPromise(
+      throw new InvariantViolation(
           RevisionAnomaly.STALE_REVISION,
           "client %d read at revision %d, although revision %d had been returned before the read began"
               .formatted(read.process(), read.revision(), read.floor()),
@@ -34,7 +34,7 @@ record ReadChecker(KnownChanges known) {
   private void found(Read read, String key, Json value) {
     Write writer = known.writer(key, value);
     if (writer == null) {
-      throw new BrokenPromise(
+      throw new InvariantViolation(
           RevisionAnomaly.GARBAGE_READ,
           "client %d read %s, but no client wrote that value"
               .formatted(read.process(), text(key, value)),
@@ -43,7 +43,7 @@ record ReadChecker(KnownChanges known) {
     }
     Write.Objection objection = writer.objection(0, read.revision(), read.completion());
     if (objection != null) {
-      throw new BrokenPromise(
+      throw new InvariantViolation(
           objection.kind(),
           told(read, key, value) + objection.why(),
           seen(read, key, value),
@@ -79,7 +79,7 @@ record ReadChecker(KnownChanges known) {
                     text(beside, seen),
                     other.process,
                     key);
-        throw new BrokenPromise(
+        throw new InvariantViolation(
             RevisionAnomaly.TORN_WRITE,
             claim,
             About.NOTHING.withValue(key, value).withValue(beside, seen),
@@ -94,7 +94,7 @@ record ReadChecker(KnownChanges known) {
    * Returns the violation for a change that a read missed: a torn write if the read saw another
    * part of the same write, and otherwise a stale read.
    */
-  private BrokenPromise passedOver(Read read, String key, Json seen, Change missed) {
+  private InvariantViolation passedOver(Read read, String key, Json seen, Change missed) {
     String change =
         missed.value().equals(Json.NULL)
             ? "deleted it"
@@ -109,7 +109,7 @@ record ReadChecker(KnownChanges known) {
                 .map(other -> text(other.getKey(), other.getValue()))
                 .map(", atomically with %s, which the read did return"::formatted)
                 .orElse("");
-    return new BrokenPromise(
+    return new InvariantViolation(
         together.isEmpty() ? RevisionAnomaly.STALE_READ : RevisionAnomaly.TORN_WRITE,
         "%s, although client %d %s at revision %d%s"
             .formatted(

@@ -68,7 +68,7 @@ public final class RevisionChecker implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     Recorded recorded = new Recorded(recording.history());
-    List<BrokenPromise> violations = new ArrayList<>();
+    List<InvariantViolation> violations = new ArrayList<>();
     String missing = judge(recorded, violations, startNanos + budget.time().toNanos());
     Witness witness = new Witness(recording.history());
     return new Judgement(
@@ -87,7 +87,8 @@ public final class RevisionChecker implements Checker {
   }
 
   /** Adds to {@code violations}. Returns why the check is inconclusive, or null if it is not. */
-  private @Nullable String judge(Recorded recorded, List<BrokenPromise> violations, long endNanos) {
+  private @Nullable String judge(
+      Recorded recorded, List<InvariantViolation> violations, long endNanos) {
     if (!deletionsFind) {
       Write.findVainDeletions(recorded.writes);
     }
@@ -114,7 +115,7 @@ public final class RevisionChecker implements Checker {
 
   /** Checks the writes, watches and reads. Returns false if the deadline passed first. */
   private static boolean judge(
-      Recorded recorded, KnownChanges known, List<BrokenPromise> violations, long endNanos) {
+      Recorded recorded, KnownChanges known, List<InvariantViolation> violations, long endNanos) {
     WatchChecker watches = new WatchChecker(known, recorded);
     boolean inTime =
         judge(recorded.writes, write -> happened(write, known), violations, endNanos)
@@ -133,14 +134,14 @@ public final class RevisionChecker implements Checker {
   }
 
   private static <T> boolean judge(
-      List<T> operations, Consumer<T> judge, List<BrokenPromise> violations, long endNanos) {
+      List<T> operations, Consumer<T> judge, List<InvariantViolation> violations, long endNanos) {
     for (T operation : operations) {
       if (System.nanoTime() > endNanos) {
         return false;
       }
       try {
         judge.accept(operation);
-      } catch (BrokenPromise broken) {
+      } catch (InvariantViolation broken) {
         violations.add(broken);
       }
     }
@@ -157,7 +158,7 @@ public final class RevisionChecker implements Checker {
     }
     Write other = known.owner(write.revision);
     if (other != null) {
-      throw new BrokenPromise(
+      throw new InvariantViolation(
           RevisionAnomaly.DUPLICATE_REVISION,
           "the writes of client %d and client %d both returned revision %d"
               .formatted(other.process, write.process, write.revision),
@@ -166,7 +167,7 @@ public final class RevisionChecker implements Checker {
           write.invocation);
     }
     if (write.revision <= write.floor) {
-      throw new BrokenPromise(
+      throw new InvariantViolation(
           RevisionAnomaly.STALE_REVISION,
           "client %d wrote at revision %d, although revision %d had been returned before the write began"
               .formatted(write.process, write.revision, write.floor),

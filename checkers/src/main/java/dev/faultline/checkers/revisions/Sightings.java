@@ -75,7 +75,7 @@ final class Sightings {
               && before != null
               && writer.revision <= before.getValue().after()) {
             Read other = shownBy.getOrDefault(before.getValue(), read);
-            throw new BrokenPromise(
+            throw new InvariantViolation(
                 RevisionAnomaly.STALE_READ,
                 "%s, although client %d had read %s at revision %d"
                     .formatted(
@@ -107,7 +107,7 @@ final class Sightings {
                     read.process(),
                     ReadChecker.text(one.key(), one.value()),
                     read.revision());
-        throw new BrokenPromise(
+        throw new InvariantViolation(
             RevisionAnomaly.MISSED_CHANGE,
             claim,
             ReadChecker.seen(read, one.key(), one.value()),

@@ -169,7 +169,7 @@ final class WatchChecker {
         });
   }
 
-  private static BrokenPromise missed(
+  private static InvariantViolation missed(
       Watch watch, String key, Change change, Map<String, Json> there) {
     String who = "which client " + change.process() + (change.isWrite() ? " made" : " saw");
     boolean wentOn =
@@ -189,7 +189,7 @@ final class WatchChecker {
           "reported progress up to revision %d without the change to %s at revision %d, %s"
               .formatted(watch.through(), key, change.revision(), who);
     }
-    return new BrokenPromise(
+    return new InvariantViolation(
         there.isEmpty() ? RevisionAnomaly.MISSED_CHANGE : RevisionAnomaly.TORN_WRITE,
         "client " + watch.process() + "'s watch " + claim,
         About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
@@ -234,7 +234,7 @@ final class WatchChecker {
                     && writer.revision < part.revision()));
     // Without an earlier event of the key, the value may come from a write after the last known.
     if (!told.equals(expected) && (held != null || !isLater)) {
-      throw new BrokenPromise(
+      throw new InvariantViolation(
           RevisionAnomaly.WRONG_PREVIOUS_VALUE,
           "client %d's watch reported that %s was %s before revision %d, but it was %s"
               .formatted(watch.process(), key, text(told), part.revision(), text(expected)),
@@ -248,9 +248,9 @@ final class WatchChecker {
     return held.equals(Json.NULL) ? "absent" : JsonWriter.toString(held);
   }
 
-  private static BrokenPromise told(
+  private static InvariantViolation told(
       Watch watch, long revision, Map<String, Json> changes, Objection objection, int other) {
-    return new BrokenPromise(
+    return new InvariantViolation(
         objection.kind(),
         "client %d's watch delivered %s at revision %d%s"
             .formatted(watch.process(), text(changes), revision, objection.why()),

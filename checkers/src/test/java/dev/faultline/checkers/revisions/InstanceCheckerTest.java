@@ -35,7 +35,7 @@ class InstanceCheckerTest {
 
   private static List<String> judge(Script script) {
     return InstanceChecker.judge(new Recorded(script.history())).stream()
-        .map(BrokenPromise::getMessage)
+        .map(InvariantViolation::getMessage)
         .toList();
   }
 

@@ -8,8 +8,8 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
-import dev.faultline.harness.scenario.WorldOptions;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.lab.SimulationBenchmark.Cost;
@@ -52,7 +52,9 @@ public final class LinuxBenchmark extends LabCommand {
   private static final int CHILDREN_TIME = 13;
 
   private static final String ALL_FAULTS =
-      Arrays.stream(WorldFault.values()).map(WorldFault::word).collect(Collectors.joining(","));
+      Arrays.stream(SimulatorFault.values())
+          .map(SimulatorFault::word)
+          .collect(Collectors.joining(","));
 
   /** A client load: its label, its rate of operations and its duration. */
   private record Load(String words, String rate, String duration) {}
@@ -114,7 +116,7 @@ public final class LinuxBenchmark extends LabCommand {
                     .with(ClusterSettings.SYSTEM, words[0])
                     .with(ClusterSettings.NODES, words[1])
                     .with(FaultSettings.FAULTS, "none")
-                    .with(WorldOptions.WITHOUT, ALL_FAULTS)
+                    .with(SimulatorFaultOptions.WITHOUT, ALL_FAULTS)
                     .with(LoadSettings.RATE, load.rate)
                     .with(LoadSettings.DURATION, load.duration));
         double programs = (programsNanos() - before) / 1e9;

@@ -9,7 +9,7 @@ import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.HistoryReadingOptions.ModelNames;
 import dev.faultline.harness.run.Checkers;
-import dev.faultline.harness.run.StoredPromise;
+import dev.faultline.harness.run.StoredGuarantee;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.CheckJson;
@@ -231,8 +231,8 @@ final class CheckCommand extends FaultlineCommand {
     if (!open || !Files.isDirectory(file)) {
       return judgeAs(file, check);
     }
-    try (@Nullable StoredPromise promise =
-        StoredPromise.beyondHistory(file, plugins).orElse(null)) {
+    try (@Nullable StoredGuarantee promise =
+        StoredGuarantee.beyondHistory(file, plugins).orElse(null)) {
       return judgeAs(file, check(promise == null ? null : promise.checker()));
     } catch (IOException | UserError e) {
       return failure(

@@ -10,7 +10,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.WorkloadCatalog;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.BuiltInSystems;
@@ -107,7 +107,7 @@ final class ListCommand extends FaultlineCommand {
   }
 
   /** Returns the custom faults of the system given with {@code --system} and of the plugins. */
-  private List<FaultProvider> ownFaults(ClassLoader loader) {
+  private List<FaultProvider> customFaults(ClassLoader loader) {
     List<FaultProvider> faults = new ArrayList<>();
     if (system != null) {
       Scenario scenario =
@@ -138,7 +138,7 @@ final class ListCommand extends FaultlineCommand {
               .all()
               .forEach(workload -> rows.put(workload.name(), workload.description()));
       case FAULTS -> {
-        for (FaultProvider own : ownFaults(loader)) {
+        for (FaultProvider own : customFaults(loader)) {
           rows.put(own.name(), own.description() + " (" + usable(own) + ")");
         }
         for (StandardFault kind : StandardFault.values()) {
@@ -149,8 +149,8 @@ final class ListCommand extends FaultlineCommand {
         }
       }
       case SIMULATOR_FAULTS -> {
-        for (WorldFault fault : WorldFault.values()) {
-          String optIn = WorldFault.ASKED_FOR.contains(fault) ? " Requires --with." : "";
+        for (SimulatorFault fault : SimulatorFault.values()) {
+          String optIn = SimulatorFault.ASKED_FOR.contains(fault) ? " Requires --with." : "";
           rows.put(fault.word(), fault.description() + optIn);
         }
       }

@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.Workloads;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.Systems;
@@ -33,8 +33,9 @@ final class OptionValues {
       case "workload" -> () -> Workloads.ALL.stream().map(WorkloadFactory::name).iterator();
       case "faults" ->
           () -> Stream.concat(FaultSpec.names().stream(), Stream.of("none")).iterator();
-      case "with" -> () -> WorldFault.ASKED_FOR.stream().map(WorldFault::word).iterator();
-      case "without" -> () -> Stream.of(WorldFault.values()).map(WorldFault::word).iterator();
+      case "with" -> () -> SimulatorFault.ASKED_FOR.stream().map(SimulatorFault::word).iterator();
+      case "without" ->
+          () -> Stream.of(SimulatorFault.values()).map(SimulatorFault::word).iterator();
       case "deviation" ->
           () ->
               Systems.ofClassPath().all().stream()

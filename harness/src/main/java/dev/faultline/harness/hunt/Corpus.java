@@ -7,7 +7,7 @@ import dev.faultline.checkers.assertions.AssertionsChecker.Nearest;
 import dev.faultline.checkers.assertions.Nearness;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.results.campaign.Shard;
 import java.time.Duration;
@@ -167,7 +167,7 @@ public final class Corpus {
     Lead lead = old.get(random.nextInt(old.size()));
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(lead.options());
     options.merge(
-        WorldOptions.BRANCH,
+        SimulatorFaultOptions.BRANCH,
         new Branch(Duration.ofMillis(lead.atMillis()), seed).toString(),
         (before, next) -> before + "," + next);
     return Optional.of(options);

@@ -1,8 +1,8 @@
 package dev.faultline.harness.hunt;
 
 import dev.faultline.harness.run.RunRequest;
-import dev.faultline.harness.scenario.WorldOptions;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import java.util.Collections;
 import java.util.Map;
@@ -27,14 +27,14 @@ public record Exercised(
   }
 
   static Exercised by(RunRequest run) {
-    WorldOptions world = run.scenario().world();
+    SimulatorFaultOptions world = run.scenario().world();
     return new Exercised(
         once(Stream.of(run.scenario().workload())),
         once(run.plan().kinds().stream().map(FaultKind::word)),
         once(
             world.added().stream()
                 .filter(fault -> !world.spared().contains(fault))
-                .map(WorldFault::word)));
+                .map(SimulatorFault::word)));
   }
 
   private static Map<String, Long> once(Stream<String> names) {

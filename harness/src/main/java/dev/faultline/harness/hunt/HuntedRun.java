@@ -9,7 +9,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.FindingKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -154,7 +154,7 @@ public record HuntedRun(
    * from another run.
    */
   boolean isFresh() {
-    return number > 0 && !drawn.containsKey(WorldOptions.BRANCH);
+    return number > 0 && !drawn.containsKey(SimulatorFaultOptions.BRANCH);
   }
 
   /** Returns the run's finding, in one sentence. */

@@ -11,11 +11,11 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
-import dev.faultline.harness.scenario.WorldOptions;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -84,11 +84,15 @@ public record ScenarioGenerator(
                   "append", "append", "watch", "watch", "discovery", "lock", "election", "queue"))
           .toList();
 
-  private static final List<WorldFault> OF_JAVA_SERVERS =
-      List.of(WorldFault.ABSENCE, WorldFault.BLACKOUT, WorldFault.STATICS);
+  private static final List<SimulatorFault> OF_JAVA_SERVERS =
+      List.of(SimulatorFault.ABSENCE, SimulatorFault.BLACKOUT, SimulatorFault.STATICS);
 
-  private static final List<WorldFault> OF_THE_BUNDLED_SERVER =
-      List.of(WorldFault.SILENCE, WorldFault.BLACKOUT, WorldFault.OPERATORS, WorldFault.COUPS);
+  private static final List<SimulatorFault> OF_THE_BUNDLED_SERVER =
+      List.of(
+          SimulatorFault.SILENCE,
+          SimulatorFault.BLACKOUT,
+          SimulatorFault.OPERATORS,
+          SimulatorFault.COUPS);
 
   /**
    * The workload that exercises etcd's entire API. If supported, it is used in one of {@code
@@ -131,7 +135,7 @@ public record ScenarioGenerator(
             FaultSettings.EVERY,
             FaultSettings.FOR,
             Workloads.WORKLOAD,
-            WorldOptions.WITH,
+            SimulatorFaultOptions.WITH,
             BOOKMARKS,
             KEYS_AT_ONCE,
             KEY_LENGTH,
@@ -302,8 +306,8 @@ public record ScenarioGenerator(
       }
     }
     // Linux programs get disk stalls, but support none of the optional simulator faults.
-    if (!faults.containsKey(STALL) && given.text(WorldOptions.WITH).isEmpty()) {
-      drawn.put(WorldOptions.WITH, askedFor(seed.fork("asked for").random(), isLong));
+    if (!faults.containsKey(STALL) && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
+      drawn.put(SimulatorFaultOptions.WITH, askedFor(seed.fork("asked for").random(), isLong));
     }
     drawn.values().removeIf(String::isEmpty);
     drawn.putFirst(ClusterSettings.CLUSTER, "simulated"); // Overrides a scenario file.
@@ -323,7 +327,7 @@ public record ScenarioGenerator(
     drawn.put(FaultSettings.FAULTS, "partition,pause,slow");
     drawn.put(FaultSettings.EVERY, "30s");
     drawn.put(FaultSettings.FOR, "3s");
-    drawn.put(WorldOptions.WITHOUT, "flicker,outage,decay");
+    drawn.put(SimulatorFaultOptions.WITHOUT, "flicker,outage,decay");
   }
 
   /**
@@ -348,13 +352,13 @@ public record ScenarioGenerator(
    * few runs.
    */
   private String askedFor(RandomGenerator random, boolean isLong) {
-    List<WorldFault> all = variants.isEmpty() ? OF_JAVA_SERVERS : OF_THE_BUNDLED_SERVER;
+    List<SimulatorFault> all = variants.isEmpty() ? OF_JAVA_SERVERS : OF_THE_BUNDLED_SERVER;
     int oneIn = variants.isEmpty() ? 2 : 4;
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
-        .filter(fault -> fault != WorldFault.OPERATORS || changesMembers)
-        .filter(fault -> fault == WorldFault.SILENCE || !isLong)
-        .map(WorldFault::storedWord)
+        .filter(fault -> fault != SimulatorFault.OPERATORS || changesMembers)
+        .filter(fault -> fault == SimulatorFault.SILENCE || !isLong)
+        .map(SimulatorFault::storedWord)
         .collect(Collectors.joining(","));
   }
 

@@ -193,7 +193,7 @@ final class ClusterReconciler {
   private void reconcile(@Nullable ActiveFault touched, Consumer<Settled> then) {
     List<Consumer<Consumer<Settled>>> requests = new ArrayList<>();
     for (Node node : nodes) {
-      if (touched == null ? node.disk.used() : touched.onBadDisks().contains(node.name)) {
+      if (touched == null ? node.disk.used() : touched.withDiskFaults().contains(node.name)) {
         requests.add(node::wantDisk);
       } else if (touched == null || touched.halted().contains(node.name)) {
         requests.add(node::wantProcess);

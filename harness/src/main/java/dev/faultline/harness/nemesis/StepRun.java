@@ -202,10 +202,10 @@ final class StepRun {
   }
 
   private static List<String> brokenNodes(ActiveFault fault) {
-    if (fault.mayEndThem()) {
+    if (fault.mayCrashTargets()) {
       return fault.targets();
     }
-    return fault.halted().isEmpty() ? fault.onBadDisks() : fault.halted();
+    return fault.halted().isEmpty() ? fault.withDiskFaults() : fault.halted();
   }
 
   private void checked(List<String> missing) {

@@ -109,7 +109,7 @@ final class TargetLookup {
     ActiveFault fault =
         step.fault()
             .resolve(step.id(), runner.cluster.nodes(), leader == null ? null : leader.node())
-            .mayEndThem(offer.filter(OfferedFault::mayCrashNodes).isPresent());
+            .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leading = leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
     // A fault on a node needs that node to be running; a cluster-wide fault finds a running node
     // itself.

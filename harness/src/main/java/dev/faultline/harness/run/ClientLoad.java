@@ -8,8 +8,8 @@ import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.WorldOptions;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
@@ -162,9 +162,9 @@ final class ClientLoad {
   }
 
   private static Duration silence(Scenario scenario) {
-    WorldOptions world = scenario.world();
-    return world.added().contains(WorldFault.SILENCE)
-            && !world.spared().contains(WorldFault.SILENCE)
+    SimulatorFaultOptions world = scenario.world();
+    return world.added().contains(SimulatorFault.SILENCE)
+            && !world.spared().contains(SimulatorFault.SILENCE)
         ? scenario.cluster().options().electionTimeout().multipliedBy(SILENT_TIMEOUTS)
         : Duration.ZERO;
   }

@@ -179,13 +179,13 @@ record ClusterPhase(
             request,
             clock,
             cluster,
-            request.ownFaults(clock, cluster, environment::note),
+            request.customFaults(clock, cluster, environment::note),
             clients,
             patient,
             recorder,
             environment,
             listener,
-            environment.commandPlaces(cluster));
+            environment.commandRunners(cluster));
     interruptions.living(life);
     AssertionWatch asserted =
         new AssertionWatch(
@@ -242,8 +242,8 @@ record ClusterPhase(
       }
       LogTail log = environment.log(exit.node());
       if (request.system().isEnvironmentFailure(exit.exitCode())
-          || (log.tellsOfAFullDisk() && !request.plan().kinds().contains(StandardFault.DISK))
-          || log.tellsOfATakenPort()) {
+          || (log.reportsFullDisk() && !request.plan().kinds().contains(StandardFault.DISK))
+          || log.reportsPortInUse()) {
         interruptions.lose("the machine failed node " + exit.node() + ": " + log.lastLine());
       } else if (CANNOT_EXECUTE.contains(exit.exitCode())) {
         interruptions.lose(

@@ -181,7 +181,7 @@ record ClusterStart(
         shown.isEmpty()
             ? "Its log in " + log.place() + " is empty."
             : "Last lines of its log in " + log.place() + ":\n    " + String.join("\n    ", shown),
-        log.tellsOfATakenPort());
+        log.reportsPortInUse());
   }
 
   /**

@@ -184,8 +184,8 @@ final class LocalEnvironment implements RunEnvironment {
   }
 
   @Override
-  public List<CommandRunner> commandPlaces(ManagedCluster cluster) {
-    List<CommandRunner> places = new ArrayList<>(cluster.commandPlaces());
+  public List<CommandRunner> commandRunners(ManagedCluster cluster) {
+    List<CommandRunner> places = new ArrayList<>(cluster.commandRunners());
     Optional<Path> folder = request.scenario().load().commands();
     if (folder.isPresent()) {
       commands =
@@ -196,7 +196,8 @@ final class LocalEnvironment implements RunEnvironment {
               ledger);
       places.add(commands);
     } else if (!places.isEmpty()) {
-      places.add(new HealthPlace(cluster.nodes(), cluster::checkHealth, List.copyOf(places)));
+      places.add(
+          new HealthCommandRunner(cluster.nodes(), cluster::checkHealth, List.copyOf(places)));
     }
     return places;
   }

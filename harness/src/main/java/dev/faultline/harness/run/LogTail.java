@@ -95,11 +95,11 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
     return tail.isEmpty() ? "its log says nothing" : tail.getLast().strip();
   }
 
-  boolean tellsOfAFullDisk() {
+  boolean reportsFullDisk() {
     return tells("no space left on device");
   }
 
-  boolean tellsOfATakenPort() {
+  boolean reportsPortInUse() {
     return tells("address already in use");
   }
 

@@ -56,7 +56,7 @@ public final class Reanalysis {
     Scenario scenario = scenario(directory.scenarioYaml(), plugins);
     History history = HistoryReader.read(directory.historyNdjson());
     List<CheckResult> results;
-    try (StoredPromise promise = StoredPromise.of(scenario, directory, remarks)) {
+    try (StoredGuarantee promise = StoredGuarantee.of(scenario, directory, remarks)) {
       results =
           new CheckerSuite(promise.checker(), scenario.checkTime())
               .check(new Recording(history, directory.logs()));

@@ -58,8 +58,8 @@ interface RunEnvironment extends AutoCloseable {
   ManagedCluster createCluster(ClusterEvents events) throws EnvironmentException, IOException;
 
   /** Returns the locations of test commands for the running {@code cluster}. */
-  default List<CommandRunner> commandPlaces(ManagedCluster cluster) {
-    return cluster.commandPlaces();
+  default List<CommandRunner> commandRunners(ManagedCluster cluster) {
+    return cluster.commandRunners();
   }
 
   /** Returns the files to which programs append assertions; see {@link ManagedCluster}. */

@@ -75,7 +75,7 @@ public record RunRequest(
    *
    * @param ledger receives entries for the faults that the next run must end if this one is killed
    */
-  CustomFaults ownFaults(Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
+  CustomFaults customFaults(Scheduler loop, ManagedCluster cluster, Consumer<String> ledger) {
     return faults.isEmpty()
         ? CustomFaults.NONE
         : new ClusterFaults(loop, cluster, breakable().platform(), system, faults, ledger);

@@ -46,7 +46,7 @@ record SetupWait(
 
   private static List<String> servicesWithCommands(ManagedCluster cluster) {
     List<String> services = new ArrayList<>();
-    for (CommandRunner service : cluster.commandPlaces()) {
+    for (CommandRunner service : cluster.commandRunners()) {
       if (!service.list().toCompletableFuture().join().isEmpty()) {
         services.add(service.name());
       }

@@ -18,12 +18,12 @@ import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
@@ -257,11 +257,11 @@ public record SimulatedRun(
      * without planned faults gets calm settings, because many such systems guarantee nothing once a
      * node is lost.
      */
-    private WorldSettings settings() {
-      WorldSettings drawn = drawnSettings();
-      WorldSettings settings =
+    private SimulatorFaultRates settings() {
+      SimulatorFaultRates drawn = drawnSettings();
+      SimulatorFaultRates settings =
           simulator.runsPrograms() && request.plan().steps().isEmpty() ? drawn.calm() : drawn;
-      WorldOptions options = request.scenario().world();
+      SimulatorFaultOptions options = request.scenario().world();
       return settings.with(options.added()).without(options.spared());
     }
 
@@ -274,9 +274,9 @@ public record SimulatedRun(
           .toList();
     }
 
-    private WorldSettings drawnSettings() {
-      return WorldSettings.draw(request.scenario().seed().fork("world").random())
-          .without(request.workload().trustsClocks() ? Set.of(WorldFault.LEAP) : Set.of());
+    private SimulatorFaultRates drawnSettings() {
+      return SimulatorFaultRates.draw(request.scenario().seed().fork("world").random())
+          .without(request.workload().trustsClocks() ? Set.of(SimulatorFault.LEAP) : Set.of());
     }
 
     @Override
@@ -309,7 +309,7 @@ public record SimulatedRun(
     }
 
     @Override
-    public List<CommandRunner> commandPlaces(ManagedCluster cluster) {
+    public List<CommandRunner> commandRunners(ManagedCluster cluster) {
       return places;
     }
 

@@ -86,7 +86,7 @@ public final class StandingCluster implements AutoCloseable {
             environment::note,
             unused -> {},
             FaultReporter.Listener.NONE);
-    this.own = request.ownFaults(environment.scheduler(), cluster, environment::note);
+    this.own = request.customFaults(environment.scheduler(), cluster, environment::note);
     this.drawer =
         new FaultGenerator(
             request.scenario().seed().fork("strikes").random(),

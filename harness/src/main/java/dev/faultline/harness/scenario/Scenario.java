@@ -107,7 +107,7 @@ public record Scenario(
               ChaosSettings.KEYS.stream(),
               ClusterSettings.TIMES.stream(),
               Stream.of(START_TIMEOUT, RECOVERY, CHECK_TIME),
-              WorldOptions.KEYS.stream(),
+              SimulatorFaultOptions.KEYS.stream(),
               Stream.of(SEED))
           .<ScenarioKey<?>>flatMap(keys -> keys)
           .toList();
@@ -140,7 +140,7 @@ public record Scenario(
         "Fault injection",
         Stream.concat(FaultSettings.KEYS.stream(), ChaosSettings.KEYS.stream()).toList());
     subjects.put("Each run", List.of(NAME, SEED, START_TIMEOUT, RECOVERY, CHECK_TIME));
-    subjects.put("Simulation", WorldOptions.KEYS);
+    subjects.put("Simulation", SimulatorFaultOptions.KEYS);
     subjects.put("SSH hosts and existing clusters", HostSettings.KEYS);
     subjects.put(
         "Workload options", Workloads.keys().filter(key -> !ofClients.contains(key)).toList());
@@ -308,7 +308,7 @@ public record Scenario(
             get(ClusterSettings.PROGRAM),
             get(ClusterSettings.IMAGE),
             get(ClusterSettings.ARGUMENTS),
-            get(WorldOptions.SIMULATED_AS),
+            get(SimulatorFaultOptions.SIMULATED_AS),
             get(ClusterSettings.CLUSTER) == ClusterKind.SSH));
   }
 
@@ -353,9 +353,11 @@ public record Scenario(
   }
 
   /** Returns the simulator settings that add to or override what the seed determines. */
-  public WorldOptions world() {
-    return new WorldOptions(
-        get(WorldOptions.WITH), get(WorldOptions.WITHOUT), get(WorldOptions.BRANCH));
+  public SimulatorFaultOptions world() {
+    return new SimulatorFaultOptions(
+        get(SimulatorFaultOptions.WITH),
+        get(SimulatorFaultOptions.WITHOUT),
+        get(SimulatorFaultOptions.BRANCH));
   }
 
   public Seed seed() {

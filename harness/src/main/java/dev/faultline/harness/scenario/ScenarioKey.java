@@ -205,7 +205,7 @@ public record ScenarioKey<T>(
   }
 
   private boolean listsSimulatorFaults() {
-    return equals(WorldOptions.WITH) || equals(WorldOptions.WITHOUT);
+    return equals(SimulatorFaultOptions.WITH) || equals(SimulatorFaultOptions.WITHOUT);
   }
 
   T read(GivenOptions all) {

@@ -1,7 +1,7 @@
 package dev.faultline.harness.scenario;
 
 import com.google.common.collect.ImmutableBiMap;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.NearestName;
 import java.util.Arrays;
 import java.util.Map;
@@ -26,8 +26,9 @@ final class StoredNames {
           "sleepers", "stalled-holders");
 
   private static final ImmutableBiMap<String, String> SIMULATOR_FAULTS =
-      Arrays.stream(WorldFault.values())
-          .collect(ImmutableBiMap.toImmutableBiMap(WorldFault::storedWord, WorldFault::word));
+      Arrays.stream(SimulatorFault.values())
+          .collect(
+              ImmutableBiMap.toImmutableBiMap(SimulatorFault::storedWord, SimulatorFault::word));
 
   private static final Pattern NAME = Pattern.compile("[\\w-]+");
 

@@ -8,7 +8,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.text.NumberText;
 import java.time.Duration;
@@ -37,7 +37,7 @@ record Reproduction(
     List<FaultStep> faults = candidate.plan().steps();
     int ofWorld =
         scenario.cluster().kind() == ClusterKind.SIMULATED
-            ? WorldFault.values().length - scenario.world().spared().size()
+            ? SimulatorFault.values().length - scenario.world().spared().size()
             : 0;
     return 100L * faults.size()
         + 30L * (scenario.cluster().nodes() + ofWorld)

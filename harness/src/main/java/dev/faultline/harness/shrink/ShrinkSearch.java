@@ -6,8 +6,8 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.scenario.WorldOptions;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -126,7 +126,8 @@ final class ShrinkSearch {
           backgroundFaults()
               .filter(fault -> !best.scenario().world().spared().contains(fault))
               .toList(),
-          faults -> reproduces(best.candidate().with(WorldOptions.WITHOUT, allBut(faults))));
+          faults ->
+              reproduces(best.candidate().with(SimulatorFaultOptions.WITHOUT, allBut(faults))));
     }
     shortenFaults();
     reproduces(best.candidate()); // Another seed may give a smaller run.
@@ -224,17 +225,17 @@ final class ShrinkSearch {
     return best.scenario().cluster().kind() == ClusterKind.SIMULATED;
   }
 
-  private Stream<WorldFault> backgroundFaults() {
-    return Arrays.stream(WorldFault.values())
+  private Stream<SimulatorFault> backgroundFaults() {
+    return Arrays.stream(SimulatorFault.values())
         .filter(fault ->
-            !WorldFault.ASKED_FOR.contains(fault)
+            !SimulatorFault.ASKED_FOR.contains(fault)
                 || best.scenario().world().added().contains(fault));
   }
 
-  private String allBut(List<WorldFault> faults) {
+  private String allBut(List<SimulatorFault> faults) {
     return backgroundFaults()
         .filter(fault -> !faults.contains(fault))
-        .map(WorldFault::word)
+        .map(SimulatorFault::word)
         .collect(Collectors.joining(","));
   }
 

@@ -11,7 +11,7 @@ import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.Scenario;
-import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -99,7 +99,8 @@ final class Trials {
         next =
             candidate
                 .with(Scenario.SEED, candidate.scenario().seed().fork("run " + runs))
-                .with(WorldOptions.BRANCH, ""); // Branches apply only to the original seed.
+                .with(
+                    SimulatorFaultOptions.BRANCH, ""); // Branches apply only to the original seed.
       }
     }
     return Optional.empty();

@@ -9,7 +9,7 @@ import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
 import dev.faultline.harness.story.Story.StoryStep;
 import dev.faultline.harness.story.Story.StoryStep.Weight;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
@@ -71,7 +71,7 @@ abstract class NodeSteps {
   final List<StoryStep> of(List<? extends NodeEvent> events) {
     for (NodeEvent event : events) {
       if (event instanceof NodeEvent.Failed failed) {
-        if (failed.cause() instanceof BrokenPromiseException broken) {
+        if (failed.cause() instanceof InvariantViolationException broken) {
           proof.addAll(broken.events());
         } else {
           hasThrown = true;
@@ -118,7 +118,7 @@ abstract class NodeSteps {
     disk.addNewFiles();
     disk.addRemainingFiles(failed.node());
     boolean starts = disk.isDown(failed.node());
-    if (!(failed.cause() instanceof BrokenPromiseException)) {
+    if (!(failed.cause() instanceof InvariantViolationException)) {
       Throwable cause = Throwables.getRootCause(failed.cause());
       boolean isInFinding = failed.cause().toString().contains(String.valueOf(cause.getMessage()));
       addProof(

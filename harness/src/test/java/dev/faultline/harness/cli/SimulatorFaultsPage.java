@@ -3,7 +3,7 @@ package dev.faultline.harness.cli;
 import static dev.faultline.harness.cli.ReferencePage.code;
 import static dev.faultline.harness.cli.ReferencePage.markdown;
 
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +46,7 @@ final class SimulatorFaultsPage {
     page.text("These names are still accepted, and stored results use them.");
     page.table(
         List.of("Former name", "Current name"),
-        Stream.of(WorldFault.values())
+        Stream.of(SimulatorFault.values())
             .filter(fault -> !fault.word().equals(fault.storedWord()))
             .map(fault -> List.of(code(fault.storedWord()), code(fault.word())))
             .toList());
@@ -55,8 +55,8 @@ final class SimulatorFaultsPage {
 
   private static Map<String, String> described(boolean optional) {
     Map<String, String> faults = new LinkedHashMap<>();
-    for (WorldFault fault : WorldFault.values()) {
-      if (WorldFault.ASKED_FOR.contains(fault) == optional) {
+    for (SimulatorFault fault : SimulatorFault.values()) {
+      if (SimulatorFault.ASKED_FOR.contains(fault) == optional) {
         faults.put(
             code(fault.word()) + " (" + simulators(fault) + ")", markdown(fault.description()));
       }
@@ -64,7 +64,7 @@ final class SimulatorFaultsPage {
     return faults;
   }
 
-  private static String simulators(WorldFault fault) {
+  private static String simulators(SimulatorFault fault) {
     return switch (fault) {
       case LOSS, DELAY, FLICKER, DRIFT, STALL, SILENCE -> "core, Java, Linux";
       case BLACKOUT -> "core, Java";

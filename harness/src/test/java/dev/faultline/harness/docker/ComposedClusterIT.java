@@ -123,7 +123,7 @@ class ComposedClusterIT {
 
   private static void commandsRunInTheirContainer(ManagedCluster cluster, Path logs) {
     CommandRunner client =
-        cluster.commandPlaces().stream()
+        cluster.commandRunners().stream()
             .filter(place -> place.name().equals("client"))
             .findFirst()
             .orElseThrow();

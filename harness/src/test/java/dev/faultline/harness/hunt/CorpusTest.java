@@ -13,7 +13,7 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.results.campaign.Shard;
 import java.util.ArrayList;
@@ -72,7 +72,7 @@ class CorpusTest {
             assertThat(options)
                 .containsEntry(Scenario.SEED, "1")
                 .hasEntrySatisfying(
-                    WorldOptions.BRANCH, text -> assertThat(text).startsWith("8ms@0x")))
+                    SimulatorFaultOptions.BRANCH, text -> assertThat(text).startsWith("8ms@0x")))
         .doesNotHaveDuplicates();
   }
 
@@ -123,7 +123,7 @@ class CorpusTest {
     List<Branch> branches =
         Splitter.on(',')
             .omitEmptyStrings()
-            .splitToStream(options.getOrDefault(WorldOptions.BRANCH, ""))
+            .splitToStream(options.getOrDefault(SimulatorFaultOptions.BRANCH, ""))
             .map(Branch::parse)
             .toList();
     VirtualScheduler scheduler = new VirtualScheduler();
@@ -184,11 +184,11 @@ class CorpusTest {
   @Test
   void aRunThatFollowedAnotherMayBeFollowedItself() {
     HuntedRun deeper = run(1, Map.of("a, then b", 5 * MILLI));
-    deeper.drawn().put(WorldOptions.BRANCH, "2ms@0x1");
+    deeper.drawn().put(SimulatorFaultOptions.BRANCH, "2ms@0x1");
     leads.add(deeper);
     assertThat(followed(65, 70))
         .isNotEmpty()
-        .allSatisfy(
-            options -> assertThat(options.get(WorldOptions.BRANCH)).startsWith("2ms@0x1,6ms@0x"));
+        .allSatisfy(options ->
+            assertThat(options.get(SimulatorFaultOptions.BRANCH)).startsWith("2ms@0x1,6ms@0x"));
   }
 }

@@ -13,7 +13,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.campaign.Shard;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,7 +133,7 @@ class HuntTest {
     Map<ScenarioKey<?>, String> tiny =
         Map.of(LoadSettings.DURATION, "1s", LoadSettings.RATE, "20", ClusterSettings.NODES, "3");
     List<HuntedRun> runs = hunt(tiny, 80, false, 2);
-    assertThat(runs).anyMatch(run -> run.drawn().containsKey(WorldOptions.BRANCH));
+    assertThat(runs).anyMatch(run -> run.drawn().containsKey(SimulatorFaultOptions.BRANCH));
     assertThat(histories(runs)).isEqualTo(histories(hunt(tiny, 80, false, 1)));
   }
 
@@ -143,7 +143,7 @@ class HuntTest {
     options.put(ClusterSettings.ELECTION, "500ms"); // The cluster is up in less than two seconds.
     HuntedRun plain = hunt(options, 1, false, 1).getFirst();
     options.putAll(plain.drawn());
-    options.put(WorldOptions.BRANCH, "5s@0x1");
+    options.put(SimulatorFaultOptions.BRANCH, "5s@0x1");
     List<HuntedRun> branched = new ArrayList<>();
     create(Map.of(), 1, false, branched::add).repeat(options);
     List<String> before = histories(List.of(plain)).getFirst().lines().toList();

@@ -11,9 +11,9 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.scenario.WorldOptions;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Simulator;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,8 +98,8 @@ class ScenarioGeneratorTest {
         .as("worlds of Java servers have what no seed brings, or not")
         .contains(
             List.of(),
-            List.of(WorldFault.ABSENCE),
-            List.of(WorldFault.ABSENCE, WorldFault.BLACKOUT));
+            List.of(SimulatorFault.ABSENCE),
+            List.of(SimulatorFault.ABSENCE, SimulatorFault.BLACKOUT));
   }
 
   private static List<Scenario> drawnFor(Path directory, String run) throws Exception {
@@ -126,8 +126,10 @@ class ScenarioGeneratorTest {
 
   @Test
   void severalPeopleChangeMembersWhereThatIsPossible() throws Exception {
-    assertThat(runs(Map.of(), WorldOptions.WITH, "operators")).isBetween(DRAWS / 6, DRAWS / 3);
-    assertThat(runs(Map.of(ClusterSettings.SYSTEM, "paxos"), WorldOptions.WITH, "operators"))
+    assertThat(runs(Map.of(), SimulatorFaultOptions.WITH, "operators"))
+        .isBetween(DRAWS / 6, DRAWS / 3);
+    assertThat(
+            runs(Map.of(ClusterSettings.SYSTEM, "paxos"), SimulatorFaultOptions.WITH, "operators"))
         .isZero();
   }
 

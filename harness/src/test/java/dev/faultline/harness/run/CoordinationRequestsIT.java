@@ -11,7 +11,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.SimulatedCluster;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
@@ -69,7 +69,7 @@ class CoordinationRequestsIT {
             List.of("n1"),
             scheduler,
             new SplittableRandom(1),
-            WorldSettings.CALM,
+            SimulatorFaultRates.CALM,
             new ClusterEvents() {
               @Override
               public void exited(NodeExit exit) {

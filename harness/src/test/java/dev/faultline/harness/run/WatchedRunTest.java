@@ -6,7 +6,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.bundled.IncarnationEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class WatchedRunTest {
 
   @ParameterizedTest
-  @EnumSource(WorldFault.class)
-  void watchingChangesNothingInAWorldWith(WorldFault fault) throws Exception {
+  @EnumSource(SimulatorFault.class)
+  void watchingChangesNothingInAWorldWith(SimulatorFault fault) throws Exception {
     for (String system : List.of("raft", "paxos")) {
       List<NodeEvent> events = new ArrayList<>();
       assertThat(history(system, fault, events::add))
@@ -39,12 +39,12 @@ class WatchedRunTest {
     }
   }
 
-  private static List<Event> history(String system, WorldFault only, NodeWatch watch)
+  private static List<Event> history(String system, SimulatorFault only, NodeWatch watch)
       throws Exception {
     String others =
-        Arrays.stream(WorldFault.values())
+        Arrays.stream(SimulatorFault.values())
             .filter(fault -> fault != only)
-            .map(WorldFault::word)
+            .map(SimulatorFault::word)
             .collect(Collectors.joining(","));
     Map<ScenarioKey<?>, String> options = new HashMap<>();
     Map.of("cluster", "simulated", "system", system, "duration", "5s", "without", others)

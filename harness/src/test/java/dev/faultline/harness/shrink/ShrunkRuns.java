@@ -10,7 +10,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.results.FindingKind;
 import java.nio.file.Files;
@@ -44,7 +44,8 @@ final class ShrunkRuns {
   }
 
   /** Does that with the first finding in a world that is {@code wanted}. */
-  static Small hunt(Map<String, String> options, Duration time, Predicate<WorldSettings> wanted)
+  static Small hunt(
+      Map<String, String> options, Duration time, Predicate<SimulatorFaultRates> wanted)
       throws Exception {
     Map<ScenarioKey<?>, String> given = new LinkedHashMap<>();
     options.forEach((key, value) -> given.put(Scenario.key(key).orElseThrow(), value));
@@ -89,9 +90,9 @@ final class ShrunkRuns {
             .search());
   }
 
-  private static WorldSettings world(HuntedRun run) {
+  private static SimulatorFaultRates world(HuntedRun run) {
     Seed seed = Seed.parse(Objects.requireNonNull(run.drawn().get(Scenario.SEED)));
-    return WorldSettings.draw(seed.fork("world").random());
+    return SimulatorFaultRates.draw(seed.fork("world").random());
   }
 
   /** Reads options as a run keeps them: nothing in them depends on anything else any more. */

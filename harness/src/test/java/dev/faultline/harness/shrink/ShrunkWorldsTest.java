@@ -3,7 +3,7 @@ package dev.faultline.harness.shrink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.run.SimulatedRun;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.story.NodeStory;
 import dev.faultline.results.FindingKind;
 import java.time.Duration;
@@ -19,14 +19,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ShrunkWorldsTest {
 
   @ParameterizedTest
-  @EnumSource(WorldFault.class)
-  void aSmallRunShowsItsFindingInAWorldWith(WorldFault fault) throws Exception {
+  @EnumSource(SimulatorFault.class)
+  void aSmallRunShowsItsFindingInAWorldWith(SimulatorFault fault) throws Exception {
     String others =
-        Arrays.stream(WorldFault.values())
+        Arrays.stream(SimulatorFault.values())
             .filter(other -> other != fault)
-            .map(WorldFault::word)
+            .map(SimulatorFault::word)
             .collect(Collectors.joining(","));
-    boolean isAskedFor = WorldFault.ASKED_FOR.contains(fault);
+    boolean isAskedFor = SimulatorFault.ASKED_FOR.contains(fault);
     ShrunkRuns.Small small =
         ShrunkRuns.hunt(
             Map.of(

@@ -14,7 +14,7 @@ import dev.faultline.harness.simulation.bundled.LogEntry;
 import dev.faultline.harness.simulation.bundled.RaftEvent;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
 import dev.faultline.harness.simulation.bundled.ServerInvariant;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.core.RaftMessage;
 import java.util.ArrayList;
@@ -42,7 +42,9 @@ class RaftStepsTest {
   /** Returns the end of a node that has found {@code promise} broken, by what others did. */
   static NodeEvent found(ServerInvariant promise, NodeEvent... events) {
     return new NodeEvent.Failed(
-        9, "n1", new BrokenPromiseException(promise, "it is so", About.NOTHING, List.of(events)));
+        9,
+        "n1",
+        new InvariantViolationException(promise, "it is so", About.NOTHING, List.of(events)));
   }
 
   @Test

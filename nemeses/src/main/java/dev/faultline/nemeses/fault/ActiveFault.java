@@ -16,10 +16,14 @@ import java.util.Set;
  * that the same plan makes the same calls in every JVM.
  *
  * @param targets the targeted nodes, with the leader resolved to its node name
- * @param mayEndThem whether the fault may make its targets exit, at an unknown time
+ * @param mayCrashTargets whether the fault may make its targets exit, at an unknown time
  */
 public record ActiveFault(
-    String id, Fault fault, List<String> targets, Map<Link, LinkState> links, boolean mayEndThem) {
+    String id,
+    Fault fault,
+    List<String> targets,
+    Map<Link, LinkState> links,
+    boolean mayCrashTargets) {
 
   public ActiveFault {
     targets = List.copyOf(targets);
@@ -31,11 +35,11 @@ public record ActiveFault(
    * them.
    */
   public ActiveFault hitting(List<String> hit) {
-    return new ActiveFault(id, fault, hit, links, mayEndThem);
+    return new ActiveFault(id, fault, hit, links, mayCrashTargets);
   }
 
   /** Returns a copy that records whether the fault may make its targets exit. */
-  public ActiveFault mayEndThem(boolean may) {
+  public ActiveFault mayCrashTargets(boolean may) {
     return new ActiveFault(id, fault, targets, links, may);
   }
 
@@ -75,7 +79,7 @@ public record ActiveFault(
   }
 
   /** Returns the nodes whose disks this fault affects. */
-  public List<String> onBadDisks() {
+  public List<String> withDiskFaults() {
     return hitBy(StandardFault.DISK);
   }
 

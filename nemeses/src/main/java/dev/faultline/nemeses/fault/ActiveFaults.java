@@ -94,7 +94,7 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
 
   /** Returns whether an active fault may have made {@code node} exit. */
   public boolean mayHaveCrashed(String node) {
-    return on(node).anyMatch(ActiveFault::mayEndThem);
+    return on(node).anyMatch(ActiveFault::mayCrashTargets);
   }
 
   /** Returns the sorted nodes on which the custom fault {@code custom} should be active. */

@@ -78,7 +78,7 @@ class SupportedFaultsTest {
         new FaultGenerator(
                 new SplittableRandom(1), List.of("n1", "n2", "n3"), new SupportedFaults(3, ALL))
             .draw(FaultSpec.parse("disk:stall-leader"));
-    assertThat(fault.resolve("f1", List.of("n1", "n2", "n3"), "n2").onBadDisks())
+    assertThat(fault.resolve("f1", List.of("n1", "n2", "n3"), "n2").withDiskFaults())
         .containsExactly("n2");
     assertThat(fault.disk().syncDelay()).isEqualTo(DiskState.STANDSTILL);
   }

@@ -71,7 +71,7 @@ final class CampaignPage {
     this.comparison = comparison;
     this.campaign = comparison.now().campaign();
     this.findings = comparison.findings();
-    this.page = new HtmlPage(CampaignWords.verdict(campaign) + " " + campaign.name());
+    this.page = new HtmlPage(CampaignText.verdict(campaign) + " " + campaign.name());
   }
 
   String render() {
@@ -100,19 +100,19 @@ final class CampaignPage {
 
   private void header() {
     page.open("header");
-    String about = campaign.name() + " · " + CampaignWords.minute(campaign.started()) + " UTC";
+    String about = campaign.name() + " · " + CampaignText.minute(campaign.started()) + " UTC";
     page.leaf("p", about, "class", "about");
-    page.verdict(CampaignWords.verdict(campaign));
-    String sentence = CampaignWords.sentence(campaign, findings);
+    page.verdict(CampaignText.verdict(campaign));
+    String sentence = CampaignText.sentence(campaign, findings);
     page.leaf("h1", sentence.substring(0, 1).toUpperCase(Locale.ROOT) + sentence.substring(1));
     page.open("p", "class", "facts");
-    String runs = CampaignWords.runs(campaign);
+    String runs = CampaignText.runs(campaign);
     if (!sentence.startsWith(runs)) {
       fact(runs, "");
     }
-    fact(CampaignWords.missing(campaign), "unsure");
-    fact(CampaignWords.neverReached(campaign), "unsure");
-    String tested = CampaignWords.tested(campaign);
+    fact(CampaignText.missing(campaign), "unsure");
+    fact(CampaignText.neverReached(campaign), "unsure");
+    String tested = CampaignText.tested(campaign);
     fact(tested.isEmpty() ? "" : "tested: " + tested, "");
     int earlier = comparison.campaigns().size() - 1;
     fact(
@@ -135,12 +135,12 @@ final class CampaignPage {
     page.open("article", "class", status, "id", finding.identity().shortName());
     page.leaf("p", finding.status().word(), "class", "status").open("div");
     page.open("h3").leaf("code", finding.identity().shortName());
-    page.text(" " + CampaignWords.claim(finding)).close();
-    page.leaf("p", CampaignWords.where(finding));
-    page.leaf("p", CampaignWords.since(finding));
+    page.text(" " + CampaignText.claim(finding)).close();
+    page.leaf("p", CampaignText.where(finding));
+    page.leaf("p", CampaignText.since(finding));
     report(comparison, finding.shownIn(), finding.example())
         .ifPresent(link -> page.open("p").link("Open the run's report", link).close());
-    String again = CampaignWords.outcome(finding).again();
+    String again = CampaignText.outcome(finding).again();
     if (again != null && finding.status().open() && finding.foundWith().isEmpty()) {
       page.leaf("pre", again, "class", "command");
     }
@@ -148,7 +148,7 @@ final class CampaignPage {
   }
 
   private void toAccept() {
-    List<String> lines = CampaignWords.toAccept(comparison);
+    List<String> lines = CampaignText.toAccept(comparison);
     if (!lines.isEmpty()) {
       page.open("details").leaf("summary", "Accept findings");
       page.leaf(
@@ -161,7 +161,7 @@ final class CampaignPage {
 
   private void undecided() {
     List<List<String>> rows = new ArrayList<>();
-    CampaignWords.undecided(campaign)
+    CampaignText.undecided(campaign)
         .forEach((why, runs) -> rows.add(List.of(NumberText.count(runs), why)));
     if (!rows.isEmpty()) {
       section("Inconclusive runs");
@@ -241,8 +241,7 @@ final class CampaignPage {
     place.cells().forEach(this::square);
     page.close().leaf("td", place.now().tally().recovery());
     page.leaf("td", before(place));
-    page.leaf(
-        "td", place.lastGood().map(night -> CampaignWords.campaign(night.kept())).orElse("–"));
+    page.leaf("td", place.lastGood().map(night -> CampaignText.campaign(night.kept())).orElse("–"));
     page.close();
   }
 

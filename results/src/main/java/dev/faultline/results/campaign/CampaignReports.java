@@ -57,7 +57,7 @@ public final class CampaignReports {
     Campaign campaign = comparison.now().campaign();
     List<CampaignFinding> findings = comparison.findings();
     ResultScreen screen =
-        new ResultScreen(style, CampaignWords.verdict(campaign), CampaignWords.line(comparison));
+        new ResultScreen(style, CampaignText.verdict(campaign), CampaignText.line(comparison));
     screen.text("cause", CommonCause.of(campaign));
     findings.stream().limit(MAX_ON_SCREEN).forEach(finding -> finding(screen, finding));
     if (findings.size() > MAX_ON_SCREEN) {
@@ -68,10 +68,10 @@ public final class CampaignReports {
         .forEach((name, why) ->
             screen.text(
                 "not seen", name + " is accepted (" + why + "), but no stored campaign has it"));
-    CampaignWords.undecided(campaign)
+    CampaignText.undecided(campaign)
         .forEach((why, runs) -> screen.text("unknown", NumberText.count(runs, "run") + ": " + why));
-    screen.text("skipped", CampaignWords.missing(campaign));
-    screen.text("assertions", CampaignWords.neverReached(campaign));
+    screen.text("skipped", CampaignText.missing(campaign));
+    screen.text("assertions", CampaignText.neverReached(campaign));
     screen.text("label", Objects.requireNonNullElse(campaign.label(), ""));
     int earlier = comparison.campaigns().size() - 1;
     screen.text(
@@ -79,7 +79,7 @@ public final class CampaignReports {
         earlier == 0
             ? "none: no earlier campaign with this name was found"
             : NumberText.count(earlier, "earlier campaign"));
-    List<String> toAccept = CampaignWords.toAccept(comparison);
+    List<String> toAccept = CampaignText.toAccept(comparison);
     if (!toAccept.isEmpty()) {
       screen.text(
           "accept",
@@ -93,9 +93,9 @@ public final class CampaignReports {
   private static void finding(ResultScreen screen, CampaignFinding finding) {
     screen.text(
         finding.status().word(),
-        finding.identity().shortName() + " " + CampaignWords.claim(finding));
-    screen.text("", CampaignWords.where(finding));
-    screen.text("", CampaignWords.since(finding));
+        finding.identity().shortName() + " " + CampaignText.claim(finding));
+    screen.text("", CampaignText.where(finding));
+    screen.text("", CampaignText.since(finding));
     commands(finding).forEach(command -> screen.verbatim("", command));
   }
 
@@ -103,7 +103,7 @@ public final class CampaignReports {
   private static List<String> commands(CampaignFinding finding) {
     List<String> commands = new ArrayList<>();
     if (finding.status().open() && finding.foundWith().isEmpty()) {
-      Optional.ofNullable(CampaignWords.outcome(finding).again()).ifPresent(commands::add);
+      Optional.ofNullable(CampaignText.outcome(finding).again()).ifPresent(commands::add);
       finding
           .directory()
           .map(run -> ShellCommand.of(List.of("shrink", ShellCommand.portable(run))))
@@ -119,17 +119,17 @@ public final class CampaignReports {
         new MarkdownDocument(
             "%s %s: %s"
                 .formatted(
-                    CampaignWords.verdict(campaign),
+                    CampaignText.verdict(campaign),
                     campaign.name(),
-                    CampaignWords.sentence(campaign, findings)));
-    String tested = CampaignWords.tested(campaign);
+                    CampaignText.sentence(campaign, findings)));
+    String tested = CampaignText.tested(campaign);
     if (!tested.isEmpty()) {
       document.paragraph("Tested: " + tested);
     }
-    String missing = CampaignWords.missing(campaign);
+    String missing = CampaignText.missing(campaign);
     document.paragraph(
-        "Runs: " + CampaignWords.runs(campaign) + (missing.isEmpty() ? "." : "; " + missing + "."));
-    String untested = CampaignWords.neverReached(campaign);
+        "Runs: " + CampaignText.runs(campaign) + (missing.isEmpty() ? "." : "; " + missing + "."));
+    String untested = CampaignText.neverReached(campaign);
     if (!untested.isEmpty()) {
       document.paragraph("Assertions " + untested);
     }
@@ -139,7 +139,7 @@ public final class CampaignReports {
       document.paragraph(cause);
     }
     findings.stream().limit(MAX_ROWS).forEach(finding -> finding(document, comparison, finding));
-    List<String> toAccept = CampaignWords.toAccept(comparison);
+    List<String> toAccept = CampaignText.toAccept(comparison);
     if (!toAccept.isEmpty()) {
       document.heading("Accepting findings");
       document.paragraph(
@@ -147,7 +147,7 @@ public final class CampaignReports {
       document.code(String.join("\n", toAccept.stream().limit(MAX_ROWS).toList()));
     }
     List<List<String>> unknown = new ArrayList<>();
-    CampaignWords.undecided(campaign)
+    CampaignText.undecided(campaign)
         .forEach((why, runs) -> unknown.add(List.of(why, NumberText.count(runs))));
     if (!unknown.isEmpty()) {
       document.heading("Inconclusive runs");
@@ -163,8 +163,8 @@ public final class CampaignReports {
   private static void finding(
       MarkdownDocument document, CampaignComparison comparison, CampaignFinding finding) {
     document.heading(finding.identity().shortName() + " (" + finding.status().word() + ")");
-    document.paragraph(CampaignWords.claim(finding));
-    document.paragraph(CampaignWords.where(finding) + "; " + CampaignWords.since(finding));
+    document.paragraph(CampaignText.claim(finding));
+    document.paragraph(CampaignText.where(finding) + "; " + CampaignText.since(finding));
     CampaignPage.report(comparison, finding.shownIn(), finding.example())
         .ifPresent(link -> document.link("Run report", link));
     List<String> commands = commands(finding);
@@ -179,7 +179,7 @@ public final class CampaignReports {
         place.cells().getFirst().place(),
         tally.passed() + " of " + tally.runs(),
         tally.recovery(),
-        place.lastGood().map(night -> CampaignWords.campaign(night.kept())).orElse("–"));
+        place.lastGood().map(night -> CampaignText.campaign(night.kept())).orElse("–"));
   }
 
   private static TestCase testCase(CampaignDirectory.Kept kept, Cell cell) {
@@ -211,8 +211,8 @@ public final class CampaignReports {
             : Result.of(outcome.verdict(), outcome.exitCode()),
         outcome == null ? "" : outcome.verdict(),
         outcome == null
-            ? CampaignWords.whyNot(campaign)
-            : accepted ? CampaignWords.accepted(campaign, cell) : outcome.sentence(),
+            ? CampaignText.whyNot(campaign)
+            : accepted ? CampaignText.accepted(campaign, cell) : outcome.sentence(),
         text.toString(),
         properties);
   }

@@ -52,7 +52,7 @@ final class TrendPicture {
     Tally tally = night.tally();
     double width = step * 0.7;
     double bottom = GAP + BARS;
-    page.open("g").leaf("title", CampaignWords.campaign(night.kept()) + ": " + words(tally));
+    page.open("g").leaf("title", CampaignText.campaign(night.kept()) + ": " + words(tally));
     double y = bottom;
     y = bar(x, y, width, share(tally.passed(), tally), "passed");
     y = bar(x, y, width, share(tally.undecided(), tally), "undecided");
@@ -65,7 +65,7 @@ final class TrendPicture {
       text(x, top - 5, NumberText.duration(recovery), "number");
     }
     if (step >= 40) {
-      String day = CampaignWords.minute(night.kept().campaign().started());
+      String day = CampaignText.minute(night.kept().campaign().started());
       text(
           x, 2 * (GAP + BARS) + 16, step >= 80 ? day.substring(5) : day.substring(5, 10), "number");
     }

@@ -7,7 +7,7 @@ import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.Kept;
-import dev.faultline.results.campaign.CampaignWords;
+import dev.faultline.results.campaign.CampaignText;
 import dev.faultline.results.compare.ComparisonReport;
 import dev.faultline.results.compare.SystemComparison;
 import java.io.IOException;
@@ -154,7 +154,7 @@ final class RunIndex {
       Overview overview =
           new Overview(
               name(directory),
-              CampaignWords.verdict(campaign),
+              CampaignText.verdict(campaign),
               sentence(new Kept(new CampaignDirectory(directory), campaign), together));
       readOverviews.put(json, new ReadOverview(changed, overview));
       return overview;
@@ -171,10 +171,10 @@ final class RunIndex {
         all = CampaignDirectory.all(base);
         together.put(base, all);
       }
-      return CampaignWords.line(
+      return CampaignText.line(
           new CampaignComparison(kept, CampaignDirectory.before(kept.campaign(), all)));
     } catch (StoredResultsException unused) { // Another release wrote one of the other campaigns.
-      return CampaignWords.runs(kept.campaign());
+      return CampaignText.runs(kept.campaign());
     }
   }
 

@@ -133,9 +133,9 @@ class CampaignComparisonTest {
     assertThat(comparison.findings())
         .extracting(finding -> finding.identity().kind(), CampaignFinding::status)
         .containsExactly(tuple(LOST, Status.NEW), tuple(STALE, Status.ACCEPTED));
-    assertThat(CampaignWords.claim(comparison.findings().getFirst()))
+    assertThat(CampaignText.claim(comparison.findings().getFirst()))
         .endsWith("in the same run as " + new Identity("raft", "register", STALE).shortName());
-    assertThat(CampaignWords.toAccept(comparison))
+    assertThat(CampaignText.toAccept(comparison))
         .singleElement()
         .asString()
         .startsWith(new Identity("raft", "register", LOST).shortName());
@@ -278,17 +278,17 @@ class CampaignComparisonTest {
                 .findFirst()
                 .orElseThrow();
 
-    assertThat(CampaignWords.where(stale))
+    assertThat(CampaignText.where(stale))
         .isEqualTo("raft, register workload: 2 of 2 runs in configurations b, c");
   }
 
   @Test
   void aCampaignThatGoesOnIsNotUnknown() {
     Campaign goingOn = night(0, passed(), null).campaign().endedAt(null);
-    assertThat(CampaignWords.verdict(goingOn)).isEqualTo("UNFINISHED");
-    assertThat(CampaignWords.verdict(night(0, passed(), undecided("busy")).campaign()))
+    assertThat(CampaignText.verdict(goingOn)).isEqualTo("UNFINISHED");
+    assertThat(CampaignText.verdict(night(0, passed(), undecided("busy")).campaign()))
         .isEqualTo("UNKNOWN");
-    assertThat(CampaignWords.verdict(goingOn.with(goingOn.cells().get(1).with(broken(LOST)))))
+    assertThat(CampaignText.verdict(goingOn.with(goingOn.cells().get(1).with(broken(LOST)))))
         .isEqualTo("INVALID");
   }
 

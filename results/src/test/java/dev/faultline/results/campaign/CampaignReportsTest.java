@@ -57,10 +57,10 @@ class CampaignReportsTest {
   void assertionsThatNoRunHasReachedAreNamed() {
     Kept night = night(0, asserting(Map.of("a", true, "b", false)), asserting(Map.of("a", false)));
     String untested = "never reached in 2 runs: b";
-    assertThat(CampaignWords.neverReached(night.campaign())).isEqualTo(untested);
+    assertThat(CampaignText.neverReached(night.campaign())).isEqualTo(untested);
     assertThat(CampaignReports.screen(new CampaignComparison(night, List.of()), ScreenStyle.STORED))
         .contains("  assertions " + untested);
-    assertThat(CampaignWords.neverReached(night(0, passed()).campaign())).isEmpty();
+    assertThat(CampaignText.neverReached(night(0, passed()).campaign())).isEmpty();
   }
 
   @Test
@@ -100,7 +100,7 @@ class CampaignReportsTest {
     assertThat(Files.readString(kept.html()))
         .contains("class=\"accepted\"", "2 accepted findings", "accepted: until 4.2 is out")
         .doesNotContain("class=\"broken\" title", "Accept findings");
-    assertThat(CampaignWords.toAccept(comparison)).isEmpty();
+    assertThat(CampaignText.toAccept(comparison)).isEmpty();
     Wording.check(
         "campaign: accepted findings",
         CampaignReports.screen(comparison, ScreenStyle.STORED)
@@ -110,7 +110,7 @@ class CampaignReportsTest {
   @Test
   void eachFindingHasALineThatAcceptsIt() {
     assertThat(
-            CampaignWords.toAccept(
+            CampaignText.toAccept(
                 new CampaignComparison(night(0, broken(STALE, LOST), broken(STALE)), List.of())))
         .hasSize(2)
         .allSatisfy(line -> assertThat(line).matches("F-[0-9a-f]{8}: # register: .*#.*"));
@@ -126,7 +126,7 @@ class CampaignReportsTest {
     assertThat(Terminals.visible(screen))
         .contains("INVALID  3 new findings")
         .endsWith("campaign.html");
-    assertThat(CampaignWords.toAccept(comparison))
+    assertThat(CampaignText.toAccept(comparison))
         .hasSize(3)
         .allSatisfy(line -> {
           String id = line.substring(0, line.indexOf(':'));

@@ -257,7 +257,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   @Override
-  public boolean tellsHealth() throws IOException {
+  public boolean reportsHealth() throws IOException {
     if (isFinishedJob()) {
       return true;
     }

@@ -67,7 +67,7 @@ public interface ClusterNode {
    *
    * @throws IOException if the node is known to be unhealthy; the message gives the reason
    */
-  default boolean tellsHealth() throws IOException {
+  default boolean reportsHealth() throws IOException {
     return false;
   }
 

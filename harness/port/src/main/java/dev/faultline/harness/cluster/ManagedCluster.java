@@ -84,7 +84,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
   }
 
   /** Returns the locations of test commands in the cluster's nodes and supporting services. */
-  default List<CommandRunner> commandPlaces() {
+  default List<CommandRunner> commandRunners() {
     return List.of();
   }
 

@@ -164,7 +164,7 @@ public final class ThreadedCluster implements ManagedCluster {
   }
 
   @Override
-  public List<CommandRunner> commandPlaces() {
+  public List<CommandRunner> commandRunners() {
     return nodes.values().stream().flatMap(node -> node.commands().stream()).toList();
   }
 
@@ -329,7 +329,7 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> checkHealth(String node) {
-    return ask(node, ClusterNode::tellsHealth)
+    return ask(node, ClusterNode::reportsHealth)
         .thenCompose(
             tells -> tells ? CompletableFuture.completedFuture(null) : probes.checkHealth(node));
   }

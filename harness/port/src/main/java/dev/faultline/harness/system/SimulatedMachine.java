@@ -116,7 +116,7 @@ public interface SimulatedMachine {
   /**
    * Returns the single instance of {@code type} that all nodes share across restarts, for checking
    * invariants that need more than equality of facts. Code that detects a violation throws a {@link
-   * BrokenPromiseException}. Nodes must not communicate through this object.
+   * InvariantViolationException}. Nodes must not communicate through this object.
    *
    * @param first creates the instance on first use
    */

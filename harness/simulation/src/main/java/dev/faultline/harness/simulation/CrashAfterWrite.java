@@ -46,9 +46,9 @@ final class CrashAfterWrite {
    * Called after a file change, and may throw a PowerFailure. {@code kind} identifies the operation
    * and the kind of file.
    */
-  void changed(String kind, WorldSettings world) {
+  void changed(String kind, SimulatorFaultRates world) {
     int before = changes.merge(kind, 1, Integer::sum) - 1;
-    if (random.nextDouble() < world.share(WorldFault.BLACKOUT) / (1 + before / FEW)) {
+    if (random.nextDouble() < world.share(SimulatorFault.BLACKOUT) / (1 + before / FEW)) {
       throw new PowerFailure(kind);
     }
   }

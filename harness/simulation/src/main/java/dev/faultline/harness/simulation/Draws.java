@@ -21,13 +21,13 @@ final class Draws {
   private long last;
 
   /** Returns 64 random bits, or the previous value again during a tie. */
-  long next(long nowNanos, RandomGenerator random, WorldSettings world) {
+  long next(long nowNanos, RandomGenerator random, SimulatorFaultRates world) {
     if (tie && nowNanos < momentEndNanos) {
       return last;
     }
     if (nowNanos >= momentEndNanos) {
       momentEndNanos = nowNanos + MOMENT_NANOS;
-      tie = world.brings(WorldFault.TIE, random);
+      tie = world.brings(SimulatorFault.TIE, random);
     }
     last = random.nextLong();
     return last;

@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.Promise;
 import java.util.HashMap;
 import java.util.Map;
@@ -19,7 +19,7 @@ final class Invariants {
    * Records a fact, and checks that it agrees with any earlier fact about the same subject. Returns
    * the number of facts for this invariant if the fact is new, or else 0.
    *
-   * @throws BrokenPromiseException if a different fact has been recorded
+   * @throws InvariantViolationException if a different fact has been recorded
    */
   int hold(Promise promise, Object about, Object fact) {
     Map<Object, Object> ofPromise = facts.computeIfAbsent(promise, unused -> new HashMap<>());
@@ -28,7 +28,7 @@ final class Invariants {
       return ofPromise.size();
     }
     if (!known.equals(fact)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           promise,
           "for " + about + " there are " + known + " and " + fact,
           about instanceof Promise.Matter matter ? matter.about() : About.NOTHING);

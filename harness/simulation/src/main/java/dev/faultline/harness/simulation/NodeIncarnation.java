@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.harness.system.SimulatedJournal;
@@ -63,7 +63,7 @@ final class NodeIncarnation implements SimulatedMachine {
    * The invariant violation that the node has caused, if any. It stops the node even if the node
    * catches the exception.
    */
-  private @Nullable BrokenPromiseException broken;
+  private @Nullable InvariantViolationException broken;
 
   NodeIncarnation(SimulatedHost host, SimulatedCluster cluster) {
     this.host = host;
@@ -136,8 +136,8 @@ final class NodeIncarnation implements SimulatedMachine {
    */
   void endLoop(StackTraceElement[] trace) {
     cluster.acting.set(null);
-    BrokenPromiseException endless =
-        new BrokenPromiseException(
+    InvariantViolationException endless =
+        new InvariantViolationException(
             ClusterInvariant.ALWAYS_DONE,
             "%s never returns from handling %s, in %s"
                 .formatted(host.name, Objects.requireNonNull(doing).what(), StackText.of(trace)),
@@ -232,8 +232,8 @@ final class NodeIncarnation implements SimulatedMachine {
               message.getClass(),
               sizeBytes,
               cluster.delivery(host, peer, message)));
-      flickers |= host.world().brings(WorldFault.FLICKER, random);
-      if (host.world().brings(WorldFault.LEAP, random)) {
+      flickers |= host.world().brings(SimulatorFault.FLICKER, random);
+      if (host.world().brings(SimulatorFault.LEAP, random)) {
         host.clock.leap(random);
       }
     }
@@ -262,10 +262,10 @@ final class NodeIncarnation implements SimulatedMachine {
     try {
       int known = cluster.promises.hold(promise, about, fact);
       flickers |=
-          host.world().share(WorldFault.FLICKER) > 0
+          host.world().share(SimulatorFault.FLICKER) > 0
               && known > 0
               && random.nextInt(FLICKER_AFTER * known) == 0;
-    } catch (BrokenPromiseException e) {
+    } catch (InvariantViolationException e) {
       broken = e;
       throw e;
     }
@@ -291,7 +291,7 @@ final class NodeIncarnation implements SimulatedMachine {
     if (!host.lives(this)) {
       return;
     }
-    if (host.world().brings(WorldFault.FLICKER, random)) {
+    if (host.world().brings(SimulatorFault.FLICKER, random)) {
       cutOff = true;
       host.crash(NodeCondition.DOWN);
       return;

@@ -49,8 +49,8 @@ public final class SimulatedClock {
   }
 
   /** Creates clocks with a random drift within the limit that {@code world} sets. */
-  public SimulatedClock(WorldSettings world, RandomGenerator random) {
-    double drift = world.share(WorldFault.DRIFT);
+  public SimulatedClock(SimulatorFaultRates world, RandomGenerator random) {
+    double drift = world.share(SimulatorFault.DRIFT);
     ownRate = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
     rate = ownRate;
     aheadNanos = drift == 0 ? 0 : random.nextLong(MAX_AT_FIRST_NANOS);

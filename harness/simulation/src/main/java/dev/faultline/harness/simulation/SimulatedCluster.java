@@ -8,8 +8,8 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.system.BrokenPromiseException;
 import dev.faultline.harness.system.ClientEndpoint;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SimulatedConnection;
@@ -55,14 +55,14 @@ public final class SimulatedCluster extends VirtualCluster {
    * Background faults that repeatedly hit individual machines. They stop when the planned faults
    * are healed, because no leader would otherwise last.
    */
-  private static final Set<WorldFault> STROKES =
+  private static final Set<SimulatorFault> STROKES =
       EnumSet.of(
-          WorldFault.FLICKER,
-          WorldFault.LEAP,
-          WorldFault.OUTAGE,
-          WorldFault.DECAY,
-          WorldFault.AMBUSH,
-          WorldFault.BLACKOUT);
+          SimulatorFault.FLICKER,
+          SimulatorFault.LEAP,
+          SimulatorFault.OUTAGE,
+          SimulatorFault.DECAY,
+          SimulatorFault.AMBUSH,
+          SimulatorFault.BLACKOUT);
 
   private static final String REPLACED_MEANWHILE =
       "a leader went on after a pause while another one led";
@@ -80,7 +80,7 @@ public final class SimulatedCluster extends VirtualCluster {
   private final SimulatedSystem system;
   private final SystemOptions options;
   private final NodeWatch watch;
-  private WorldSettings world;
+  private SimulatorFaultRates world;
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
   private final Map<String, Throwable> deaths = new HashMap<>();
   private final CoveragePoints moments = new CoveragePoints();
@@ -117,7 +117,7 @@ public final class SimulatedCluster extends VirtualCluster {
       List<String> nodes,
       Scheduler scheduler,
       RandomGenerator random,
-      WorldSettings world,
+      SimulatorFaultRates world,
       ClusterEvents events,
       NodeWatch watch) {
     super(scheduler, new SimulatedNetwork(scheduler, random, world.calm()), events);
@@ -141,7 +141,8 @@ public final class SimulatedCluster extends VirtualCluster {
   /** Records and reports that a node has exited unexpectedly. */
   void died(String node, Throwable cause) {
     deaths.put(node, cause);
-    About about = cause instanceof BrokenPromiseException broken ? broken.about() : About.NOTHING;
+    About about =
+        cause instanceof InvariantViolationException broken ? broken.about() : About.NOTHING;
     events.exited(new NodeExit(node, EXIT_BY_ITSELF, reason(cause), about));
   }
 
@@ -184,12 +185,12 @@ public final class SimulatedCluster extends VirtualCluster {
   public void startBackgroundFaults() {
     become(world);
     members.startBackgroundFaults();
-    if (world.share(WorldFault.COUPS) > 0 && system.reportsStatus()) {
+    if (world.share(SimulatorFault.COUPS) > 0 && system.reportsStatus()) {
       coups.rest();
     }
   }
 
-  private void become(WorldSettings settings) {
+  private void become(SimulatorFaultRates settings) {
     network.become(settings);
     hosts.values().forEach(host -> host.become(settings));
   }
@@ -215,7 +216,7 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   private void letMembersCatchUp() {
-    if (world.share(WorldFault.OPERATORS) > 0 || !members.areSettled()) {
+    if (world.share(SimulatorFault.OPERATORS) > 0 || !members.areSettled()) {
       world = world.quickest();
       become(world);
     }
@@ -238,7 +239,7 @@ public final class SimulatedCluster extends VirtualCluster {
                 drawn
                     .getFirst()
                     .fail(
-                        new BrokenPromiseException(
+                        new InvariantViolationException(
                             ClusterInvariant.MAJORITY_SERVES, breach, About.NOTHING));
               }
             });
@@ -302,14 +303,14 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   private static String reason(Throwable cause) {
-    return cause instanceof BrokenPromiseException
+    return cause instanceof InvariantViolationException
         ? String.valueOf(cause.getMessage())
         : cause.toString();
   }
 
   @Override
   public boolean hasViolatedInvariant(String node) {
-    return deaths.get(node) instanceof BrokenPromiseException;
+    return deaths.get(node) instanceof InvariantViolationException;
   }
 
   @Override

@@ -62,8 +62,8 @@ final class SimulatedDisk {
    * Returns a random latency for one fsync. May also inject a disk error that affects later
    * operations.
    */
-  long syncNanos(WorldSettings world) {
-    if (world.brings(WorldFault.OUTAGE, random)) {
+  long syncNanos(SimulatorFaultRates world) {
+    if (world.brings(SimulatorFault.OUTAGE, random)) {
       refuses = true;
       if (random.nextBoolean()) {
         directory.failWrites(FULL);
@@ -72,7 +72,7 @@ final class SimulatedDisk {
       }
     }
     long stallNanos =
-        world.brings(WorldFault.STALL, random) ? random.nextLong(LONGEST_STALL_NANOS) : 0;
+        world.brings(SimulatorFault.STALL, random) ? random.nextLong(LONGEST_STALL_NANOS) : 0;
     return random.nextLong(world.syncNanos()) + 1 + stallNanos + planned.syncDelay().toNanos();
   }
 
@@ -92,12 +92,12 @@ final class SimulatedDisk {
    * torn} chooses. Half of the planned power failures keep no prefix. Returns a supplier of the
    * surviving files, for tracing.
    */
-  Supplier<List<MachineEvent.LeftFile>> crash(RandomGenerator torn, WorldSettings world) {
+  Supplier<List<MachineEvent.LeftFile>> crash(RandomGenerator torn, SimulatorFaultRates world) {
     Map<String, Integer> written = directory.sizes();
     RandomGenerator kept = planned.forgetful() && torn.nextBoolean() ? () -> 0 : torn;
     directory.crash(kept);
     journal.crash(kept);
-    if (!directory.isDamaged() && world.brings(WorldFault.DECAY, random)) {
+    if (!directory.isDamaged() && world.brings(SimulatorFault.DECAY, random)) {
       directory.damage(random);
     }
     Map<String, Integer> left = directory.sizes();

@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.SimulatedNode;
 import dev.faultline.nemeses.DiskState;
@@ -26,7 +26,7 @@ final class SimulatedHost implements VirtualCluster.Node {
 
   final String name;
   private final SimulatedCluster cluster;
-  private WorldSettings world;
+  private SimulatorFaultRates world;
   final SimulatedDisk disk;
   final SimulatedClock clock;
 
@@ -51,7 +51,7 @@ final class SimulatedHost implements VirtualCluster.Node {
    */
   private int erasures;
 
-  SimulatedHost(String name, SimulatedCluster cluster, WorldSettings world) {
+  SimulatedHost(String name, SimulatedCluster cluster, SimulatorFaultRates world) {
     this.name = name;
     this.cluster = cluster;
     this.world = world;
@@ -60,10 +60,10 @@ final class SimulatedHost implements VirtualCluster.Node {
   }
 
   /** Applies the background fault rates in {@code settings}. */
-  void become(WorldSettings settings) {
+  void become(SimulatorFaultRates settings) {
     world = settings;
     disk.setChangeListener(
-        settings.share(WorldFault.BLACKOUT) > 0
+        settings.share(SimulatorFault.BLACKOUT) > 0
             ? kind -> cluster.blackouts.changed(kind, settings)
             : null);
   }
@@ -134,7 +134,7 @@ final class SimulatedHost implements VirtualCluster.Node {
       begun.runs(cluster.simulate(begun));
       begun.tell(() -> new NodeEvent.Began(begun.worldNanos(), name, lives, repaired));
       if (disk.isDamaged()) {
-        throw new BrokenPromiseException(
+        throw new InvariantViolationException(
             ClusterInvariant.DAMAGE_NOTICED,
             name + " started although a bit on its disk was corrupted",
             About.NOTHING.withNodes(name));
@@ -263,7 +263,7 @@ final class SimulatedHost implements VirtualCluster.Node {
     start();
   }
 
-  WorldSettings world() {
+  SimulatorFaultRates world() {
     return world;
   }
 

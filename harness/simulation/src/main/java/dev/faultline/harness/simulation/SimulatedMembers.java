@@ -38,13 +38,13 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   SimulatedMembers(
       SimulatedCluster cluster,
       SimulatedSystem system,
-      WorldSettings world,
+      SimulatorFaultRates world,
       Duration electionTimeout) {
     this.cluster = cluster;
     Function<Boolean, Optional<Membership>> amongOthers =
         learners -> system.simulatedOperator(cluster.connections(), learners, AGREED_WITHIN);
     boolean hasOperators =
-        world.share(WorldFault.OPERATORS) > 0 && amongOthers.apply(true).isPresent();
+        world.share(SimulatorFault.OPERATORS) > 0 && amongOthers.apply(true).isPresent();
     this.operators =
         hasOperators
             ? new ConcurrentReconfiguration(

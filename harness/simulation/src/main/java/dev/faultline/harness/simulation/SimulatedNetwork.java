@@ -52,7 +52,7 @@ public final class SimulatedNetwork {
   private final Scheduler scheduler;
   private final RandomGenerator random;
   private final Rarity rarity = new Rarity();
-  private WorldSettings world;
+  private SimulatorFaultRates world;
   private Map<Link, LinkState> states = Map.of();
 
   /** The node that a background fault has isolated, or null. */
@@ -72,14 +72,14 @@ public final class SimulatedNetwork {
   private @Nullable LateCopy lateCopy;
 
   /** Creates a network in which all links are healthy. */
-  public SimulatedNetwork(Scheduler scheduler, RandomGenerator random, WorldSettings world) {
+  public SimulatedNetwork(Scheduler scheduler, RandomGenerator random, SimulatorFaultRates world) {
     this.scheduler = scheduler;
     this.random = random;
     this.world = world;
   }
 
   /** Applies the latency and background fault rates in {@code settings}. */
-  public void become(WorldSettings settings) {
+  public void become(SimulatorFaultRates settings) {
     world = settings;
   }
 
@@ -149,11 +149,11 @@ public final class SimulatedNetwork {
     LinkState state = link == null ? LinkState.HEALTHY : state(link);
     if (count(link, LinkEffect.DROP, state.cut())
         || isLost(from, to)
-        || hits(WorldFault.LOSS, kind)) {
+        || hits(SimulatorFault.LOSS, kind)) {
       return;
     }
     long delayNanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
-    if (hits(WorldFault.DELAY, kind)) {
+    if (hits(SimulatorFault.DELAY, kind)) {
       delayNanos += random.nextLong(world.longestDelayNanos());
     }
     if (count(link, LinkEffect.RESET, breaks(state, delayNanos))) {
@@ -163,7 +163,7 @@ public final class SimulatedNetwork {
       bringCopy(lateCopy, from, to, delayNanos);
     }
     scheduler.after(delayNanos, arrival);
-    if (hits(WorldFault.REPETITION, kind)) {
+    if (hits(SimulatorFault.REPETITION, kind)) {
       repeat(new Link(from, to), kind, arrival, delayNanos);
     }
   }
@@ -209,10 +209,10 @@ public final class SimulatedNetwork {
       return OptionalLong.empty();
     }
     long nanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
-    if (world.brings(WorldFault.LOSS, random)) {
+    if (world.brings(SimulatorFault.LOSS, random)) {
       nanos += SENT_AGAIN_AFTER_NANOS;
     }
-    if (world.brings(WorldFault.DELAY, random)) {
+    if (world.brings(SimulatorFault.DELAY, random)) {
       nanos += Math.min(random.nextLong(world.longestDelayNanos()), SENT_AGAIN_AFTER_NANOS);
     }
     return OptionalLong.of(nanos);
@@ -302,7 +302,7 @@ public final class SimulatedNetwork {
    * Decides at random whether {@code fault} hits a message. If the fault is targeted, rare message
    * types are hit more often.
    */
-  private boolean hits(WorldFault fault, Class<?> kind) {
+  private boolean hits(SimulatorFault fault, Class<?> kind) {
     double share = world.share(fault);
     if (share == 0) {
       return false; // Consumes no random number for a disabled fault.

@@ -26,7 +26,7 @@ public record Surroundings(
     VirtualScheduler scheduler,
     Seed seed,
     List<Branch> branches,
-    WorldSettings settings,
+    SimulatorFaultRates settings,
     ClusterEvents events,
     NodeWatch watch,
     Path logs,

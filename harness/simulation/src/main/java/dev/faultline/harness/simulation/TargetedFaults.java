@@ -60,7 +60,7 @@ final class TargetedFaults {
    * a coverage point.
    */
   void heard(SimulatedHost host, Object message) {
-    if (host.world().share(WorldFault.AMBUSH) > 0
+    if (host.world().share(SimulatorFault.AMBUSH) > 0
         && messages.of(message.getClass()) == Rarity.MOST) {
       reached(host, message.getClass().getName());
     }
@@ -71,7 +71,7 @@ final class TargetedFaults {
    * faults.
    */
   void reached(SimulatedHost host, String moment) {
-    double share = host.world().share(WorldFault.AMBUSH);
+    double share = host.world().share(SimulatorFault.AMBUSH);
     if (share == 0) {
       return;
     }

@@ -17,8 +17,8 @@
  * that loses unsynced writes in a crash. The {@linkplain
  * dev.faultline.harness.simulation.SimulatedNetwork network} delays, drops, duplicates and reorders
  * messages. Background fault rates vary from seed to seed ({@link
- * dev.faultline.harness.simulation.WorldSettings}), so a bug that needs slow disks and a perfect
- * network is found in a different run than one that needs the opposite.
+ * dev.faultline.harness.simulation.SimulatorFaultRates}), so a bug that needs slow disks and a
+ * perfect network is found in a different run than one that needs the opposite.
  *
  * <h2>Determinism</h2>
  *

@@ -106,7 +106,8 @@ class ConcurrentReconfigurationTest {
         NODES,
         scheduler,
         new SplittableRandom(seed),
-        new WorldSettings(1_000_000, 0, 2_000_000, Map.of(WorldFault.OPERATORS, 1.0), Set.of()),
+        new SimulatorFaultRates(
+            1_000_000, 0, 2_000_000, Map.of(SimulatorFault.OPERATORS, 1.0), Set.of()),
         new ClusterEvents() {
           @Override
           public void exited(NodeExit exit) {

@@ -13,7 +13,7 @@ class DrawsTest {
   private static final long MILLI = 1_000_000;
 
   /** Draws a hundred times, once in ten milliseconds, and returns how many different ones came. */
-  private static int different(WorldSettings world) {
+  private static int different(SimulatorFaultRates world) {
     Draws draws = new Draws();
     SplittableRandom random = new SplittableRandom(1);
     Set<Long> drawn = new HashSet<>();
@@ -25,12 +25,13 @@ class DrawsTest {
 
   @Test
   void thoseWhoDrawAtAboutTheSameTimeTie() {
-    assertThat(different(new WorldSettings(1, 0, 1, Map.of(WorldFault.TIE, 1.0), Set.of())))
+    assertThat(
+            different(new SimulatorFaultRates(1, 0, 1, Map.of(SimulatorFault.TIE, 1.0), Set.of())))
         .isEqualTo(20);
   }
 
   @Test
   void nobodyTiesInACalmWorld() {
-    assertThat(different(WorldSettings.CALM)).isEqualTo(100);
+    assertThat(different(SimulatorFaultRates.CALM)).isEqualTo(100);
   }
 }

@@ -27,15 +27,15 @@ class FailingDisksTest {
   private static final List<String> NODES = List.of("n1", "n2", "n3");
 
   /** Nodes that hardly write still sync for each election, so that the shares are large. */
-  private static final Map<WorldFault, Double> BAD_DISKS =
+  private static final Map<SimulatorFault, Double> BAD_DISKS =
       Map.of(
-          WorldFault.OUTAGE,
+          SimulatorFault.OUTAGE,
           0.3,
-          WorldFault.DECAY,
+          SimulatorFault.DECAY,
           1.0,
-          WorldFault.STALL,
+          SimulatorFault.STALL,
           0.2,
-          WorldFault.LEAP,
+          SimulatorFault.LEAP,
           0.01);
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
@@ -65,7 +65,8 @@ class FailingDisksTest {
   /** On one machine or on all, right after a file was written, renamed or removed. */
   @Test
   void powerThatFailsBetweenTwoChangesOfFilesTakesNothingThatWasPromised() {
-    SimulatedCluster cluster = cluster(Map.of(WorldFault.BLACKOUT, 0.5), "--snapshot-count", "5");
+    SimulatedCluster cluster =
+        cluster(Map.of(SimulatorFault.BLACKOUT, 0.5), "--snapshot-count", "5");
     cluster.startAll();
     scheduler.runFor(Duration.ofSeconds(5));
     int before = lives.size();
@@ -86,7 +87,8 @@ class FailingDisksTest {
 
   @Test
   void aLeaderStaysOnceAllIsHealed() {
-    SimulatedCluster cluster = cluster(Map.of(WorldFault.FLICKER, 0.5, WorldFault.LEAP, 0.5));
+    SimulatedCluster cluster =
+        cluster(Map.of(SimulatorFault.FLICKER, 0.5, SimulatorFault.LEAP, 0.5));
     cluster.startAll();
     cluster.startBackgroundFaults();
     scheduler.runFor(Duration.ofSeconds(5));
@@ -108,7 +110,7 @@ class FailingDisksTest {
     return cluster.condition(node).toCompletableFuture().join();
   }
 
-  private SimulatedCluster cluster(Map<WorldFault, Double> faults, String... arguments) {
+  private SimulatedCluster cluster(Map<SimulatorFault, Double> faults, String... arguments) {
     return new SimulatedCluster(
         new RaftSystem(),
         new SystemOptions(
@@ -121,7 +123,7 @@ class FailingDisksTest {
         NODES,
         scheduler,
         new SplittableRandom(1),
-        new WorldSettings(1_000_000, 0, 2_000_000, faults, Set.of()),
+        new SimulatorFaultRates(1_000_000, 0, 2_000_000, faults, Set.of()),
         new ClusterEvents() {
           @Override
           public void exited(NodeExit exit) {

@@ -3,7 +3,7 @@ package dev.faultline.harness.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.Promise;
 import org.junit.jupiter.api.Test;
 
@@ -25,7 +25,7 @@ class InvariantsTest {
     promises.hold(ONE_LEADER, 3, "n1");
     promises.hold(Promise.of("a node votes once"), 3, "n2");
     assertThatThrownBy(() -> promises.hold(ONE_LEADER, 3, "n2"))
-        .isInstanceOf(BrokenPromiseException.class)
+        .isInstanceOf(InvariantViolationException.class)
         .hasMessage("a term has one leader, but for 3 there are n1 and n2");
   }
 }

@@ -77,7 +77,7 @@ class QuorumLivenessCheckTest {
             NODES,
             scheduler,
             new SplittableRandom(seed),
-            WorldSettings.CALM,
+            SimulatorFaultRates.CALM,
             new ClusterEvents() {
               @Override
               public void exited(NodeExit exit) {

@@ -15,7 +15,7 @@ class SimulatedClockTest {
   void theEndOfTimeIsBehindEveryRun() {
     Random random = new Random(1);
     for (int i = 0; i < 1_000; i++) {
-      SimulatedClock clock = new SimulatedClock(WorldSettings.draw(random), random);
+      SimulatedClock clock = new SimulatedClock(SimulatorFaultRates.draw(random), random);
       assertThat(clock.whenItShows(Long.MAX_VALUE)).isGreaterThan(LONGEST_RUN_NANOS);
     }
   }
@@ -29,7 +29,7 @@ class SimulatedClockTest {
               Duration.ofNanos(random.nextInt(-300, 300)),
               Duration.ofNanos(random.nextBoolean() ? 0 : random.nextInt(100)),
               random.nextBoolean() ? 1 : random.nextDouble(0.1, 4));
-      SimulatedClock clock = new SimulatedClock(WorldSettings.CALM, random);
+      SimulatedClock clock = new SimulatedClock(SimulatorFaultRates.CALM, random);
       clock.become(fault, 50);
       long now = random.nextInt(50, 200);
       long wall = random.nextInt(600);

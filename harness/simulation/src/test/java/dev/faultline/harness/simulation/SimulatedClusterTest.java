@@ -49,7 +49,7 @@ class SimulatedClusterTest {
           NODES,
           scheduler,
           new SplittableRandom(1),
-          WorldSettings.CALM,
+          SimulatorFaultRates.CALM,
           new ClusterEvents() {
             @Override
             public void exited(NodeExit exit) {

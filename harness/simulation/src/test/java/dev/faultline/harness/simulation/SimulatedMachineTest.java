@@ -6,7 +6,7 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.loop.WatchedLoop;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SimulatedConnection;
 import dev.faultline.harness.system.SimulatedMachine;
@@ -85,7 +85,7 @@ class SimulatedMachineTest {
     start((machine, message) -> {
       try {
         machine.hold("a term has one leader", 1, message);
-      } catch (BrokenPromiseException _) {
+      } catch (InvariantViolationException _) {
         // As a library does that survives whatever its parts throw.
       }
     });
@@ -192,7 +192,7 @@ class SimulatedMachineTest {
             List.of("n1", "n2"),
             scheduler,
             new SplittableRandom(1),
-            WorldSettings.CALM,
+            SimulatorFaultRates.CALM,
             new ClusterEvents() {
               @Override
               public void exited(NodeExit exit) {

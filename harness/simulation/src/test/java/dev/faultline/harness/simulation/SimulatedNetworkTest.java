@@ -18,12 +18,12 @@ import org.junit.jupiter.api.Test;
 /** What the network does to what is sent over it. */
 class SimulatedNetworkTest {
 
-  private static final WorldSettings LATE =
-      new WorldSettings(
+  private static final SimulatorFaultRates LATE =
+      new SimulatorFaultRates(
           1_000_000,
           Duration.ofSeconds(3).toNanos(),
           1,
-          Map.of(WorldFault.LOSS, 0.02, WorldFault.DELAY, 0.02),
+          Map.of(SimulatorFault.LOSS, 0.02, SimulatorFault.DELAY, 0.02),
           Set.of());
 
   /** It may be taken for the one that is awaited. */
@@ -31,8 +31,12 @@ class SimulatedNetworkTest {
   void aLateCopyOftenComesJustBeforeAnotherMessageOfItsKind() {
     VirtualScheduler scheduler = new VirtualScheduler();
     var world =
-        new WorldSettings(
-            1_000_000, LATE.longestDelayNanos(), 1, Map.of(WorldFault.REPETITION, 0.5), Set.of());
+        new SimulatorFaultRates(
+            1_000_000,
+            LATE.longestDelayNanos(),
+            1,
+            Map.of(SimulatorFault.REPETITION, 0.5),
+            Set.of());
     SimulatedNetwork network = new SimulatedNetwork(scheduler, new SplittableRandom(1), world);
     List<long[]> arrivals = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
@@ -72,7 +76,8 @@ class SimulatedNetworkTest {
   @Test
   void aLossyLinkLosesWhatNothingSendsAgain() {
     SimulatedNetwork network =
-        new SimulatedNetwork(new VirtualScheduler(), new SplittableRandom(1), WorldSettings.CALM);
+        new SimulatedNetwork(
+            new VirtualScheduler(), new SplittableRandom(1), SimulatorFaultRates.CALM);
     Link lossy = new Link("n1", "n2");
     network.shape(Map.of(lossy, LinkState.lossy(0.3, Duration.ofMillis(200), Duration.ZERO)));
 

@@ -26,10 +26,10 @@ class TargetedFaultsTest {
   private final VirtualScheduler scheduler = new VirtualScheduler();
 
   private SimulatedCluster cluster(double share) {
-    return cluster(WorldFault.AMBUSH, share);
+    return cluster(SimulatorFault.AMBUSH, share);
   }
 
-  private SimulatedCluster cluster(WorldFault fault, double share) {
+  private SimulatedCluster cluster(SimulatorFault fault, double share) {
     SimulatedCluster cluster =
         new SimulatedCluster(
             new RaftSystem(),
@@ -43,7 +43,7 @@ class TargetedFaultsTest {
             NODES,
             scheduler,
             new SplittableRandom(1),
-            new WorldSettings(1_000_000, 1, 1_000_000, Map.of(fault, share), Set.of()),
+            new SimulatorFaultRates(1_000_000, 1, 1_000_000, Map.of(fault, share), Set.of()),
             new ClusterEvents() {
               @Override
               public void exited(NodeExit exit) {
@@ -96,7 +96,7 @@ class TargetedFaultsTest {
 
   @Test
   void coupsDeposeLeadersUntilFaultsEnd() {
-    SimulatedCluster cluster = cluster(WorldFault.COUPS, 1);
+    SimulatedCluster cluster = cluster(SimulatorFault.COUPS, 1);
     scheduler.runFor(Duration.ofMinutes(3));
     assertThat(cluster.moments()).containsKey("a leader made way because no majority answered");
     assertThat(term(cluster)).isGreaterThan(20);

@@ -6,7 +6,7 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedCluster;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.Link;
@@ -54,7 +54,7 @@ class StuckFollowerTest {
           NODES,
           scheduler,
           new SplittableRandom(1),
-          WorldSettings.CALM,
+          SimulatorFaultRates.CALM,
           new ClusterEvents() {
             @Override
             public void exited(NodeExit exit) {

@@ -55,7 +55,7 @@ import javax.net.ssl.SSLContext;
  * @param timekeeping how nodes read the time
  * @param members the commands for membership changes; empty if they are not supported
  * @param simulatedAs the simulator to use, if the file specifies one
- * @param ownFaults the custom faults that the file defines
+ * @param customFaults the custom faults that the file defines
  */
 record DescribedSystem(
     String name,
@@ -77,7 +77,7 @@ record DescribedSystem(
     Timekeeping timekeeping,
     Optional<MemberCommands.Words> members,
     Optional<ProgramKind> simulatedAs,
-    List<FileFault> ownFaults)
+    List<FileFault> customFaults)
     implements DeclaredSystem {
 
   /** Templates for a node's arguments and additional environment variables. */
@@ -146,7 +146,7 @@ record DescribedSystem(
         timekeeping,
         members,
         simulatedAs,
-        ownFaults);
+        customFaults);
   }
 
   @Override
@@ -302,7 +302,7 @@ record DescribedSystem(
 
   @Override
   public List<FaultProvider> faults() {
-    List<FaultProvider> all = new ArrayList<>(ownFaults);
+    List<FaultProvider> all = new ArrayList<>(customFaults);
     all.addAll(driver.faults());
     return all;
   }

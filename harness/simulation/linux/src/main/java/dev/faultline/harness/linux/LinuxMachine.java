@@ -7,9 +7,9 @@ import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxWorld;
 import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.nemeses.DiskState;
@@ -78,7 +78,7 @@ final class LinuxMachine implements NodeMachine {
             setup.folder(),
             surroundings.seed().fork("disk of " + setup.node()).random(),
             surroundings.settings().calm(),
-            surroundings.breaksDisks() || surroundings.settings().share(WorldFault.FLICKER) > 0,
+            surroundings.breaksDisks() || surroundings.settings().share(SimulatorFault.FLICKER) > 0,
             setup.powerFails());
   }
 
@@ -193,7 +193,7 @@ final class LinuxMachine implements NodeMachine {
   }
 
   @Override
-  public void become(WorldSettings settings) {
+  public void become(SimulatorFaultRates settings) {
     try {
       disk.applySettings(settings);
     } catch (IOException e) {

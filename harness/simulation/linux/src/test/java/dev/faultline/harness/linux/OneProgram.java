@@ -14,7 +14,7 @@ import dev.faultline.harness.linux.task.LinuxWorld;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatedNetwork;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.nemeses.ClockState;
@@ -94,13 +94,16 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
     LoopbackNetwork network =
         new LoopbackNetwork(
             scheduler,
-            new SimulatedNetwork(scheduler, chance.fork("network").random(), WorldSettings.CALM),
+            new SimulatedNetwork(
+                scheduler, chance.fork("network").random(), SimulatorFaultRates.CALM),
             scheduler::nowNanos);
-    SimulatedClock clock = new SimulatedClock(WorldSettings.CALM, chance.fork("clock").random());
+    SimulatedClock clock =
+        new SimulatedClock(SimulatorFaultRates.CALM, chance.fork("clock").random());
     options.clockFaults.forEach(
         (time, state) -> scheduler.at(time.toNanos(), () -> clock.become(state, time.toNanos())));
     LinuxDisk disk =
-        new LinuxDisk(folder, chance.fork("disk").random(), WorldSettings.CALM, true, () -> {});
+        new LinuxDisk(
+            folder, chance.fork("disk").random(), SimulatorFaultRates.CALM, true, () -> {});
     disk.setFaults(options.diskFaults);
     try (PrivateDirectories directories = new PrivateDirectories(ours.resolve("private"));
         LinuxWorld world =

@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.raft.consensus.Configuration;
@@ -96,7 +96,7 @@ final class Ballots {
     all.add(candidacy.candidate()); // A node's support for itself is implicit.
     all.removeIf(node -> !members.voters().contains(new NodeId(node)));
     if (all.size() < members.quorum()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           promise,
           "%s %s term %d with the support of %s"
               .formatted(candidacy.candidate(), does, candidacy.term(), all),

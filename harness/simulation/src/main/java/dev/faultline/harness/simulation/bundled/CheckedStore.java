@@ -3,7 +3,7 @@ package dev.faultline.harness.simulation.bundled;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.faultline.checkers.About;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
 import dev.faultline.raft.consensus.Consensus.Role;
@@ -129,7 +129,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     } else if (command instanceof Command.LeaseExpiry(long lease, long renewalIndex)) {
       long renewedIndex = renewals.getOrDefault(lease, 0L);
       if (result.refusal() == null && renewedIndex > renewalIndex) {
-        throw new BrokenPromiseException(
+        throw new InvariantViolationException(
             ServerInvariant.LEASES_LAST,
             "%s expires lease %d for a period that started with entry %d, although entry %d renewed it"
                 .formatted(machine.node(), lease, renewalIndex, renewedIndex),
@@ -207,7 +207,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
   @Override
   public List<byte[]> due(long nowNanos, Supplier<ConsensusStatus> status) {
     if (cameWithSnapshot && missingBytes < 0 && appliedIndex - snapshotIndex > 2 * snapshotCount) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.REGULAR_SNAPSHOTS,
           "%s has a snapshot up to entry %d and has applied entry %d, without taking a new snapshot"
               .formatted(machine.node(), snapshotIndex, appliedIndex),
@@ -225,7 +225,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
       nextLookNanos = nowNanos + OVERDUE_NANOS;
       Map.Entry<Long, Long> seconds = store.leastLeaseSeconds().orElse(null);
       if (seconds != null && seconds.getValue() < 0 && status.get().role() == Role.LEADER) {
-        throw new BrokenPromiseException(
+        throw new InvariantViolationException(
             ServerInvariant.LEASES_END,
             "%s leads and does not revoke lease %d, which expired %d s ago; it %s"
                 .formatted(
@@ -255,7 +255,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     if (watchedRevision != before
         && !watches.isEmpty()
         && List.copyOf(watches).stream().anyMatch(BooleanSupplier::getAsBoolean)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.WATCHERS_ARE_TOLD,
           ("%s advanced from revision %d to revision %d with entry %d, and did not notify a waiting"
                   + " watcher")

@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.NodeId;
 import java.util.Arrays;
@@ -64,7 +64,7 @@ final class ClusterLogs {
    */
   LogCopy.Entries committed(String node, long index) {
     if (index > committed.lastIndex()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.COMMITTED_SNAPSHOT,
           "%s has a snapshot up to entry %d, while the last committed entry is %d"
               .formatted(node, index, committed.lastIndex()),
@@ -85,7 +85,7 @@ final class ClusterLogs {
     latestHashes[place] = hash;
     Long known = hashes.putIfAbsent(new Place(index, term), hash);
     if (known != null && known != hash) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.LOG_MATCHING,
           "%s has entry %d of term %d, and the entries before it differ from another node's"
               .formatted(node, index, term),
@@ -103,7 +103,7 @@ final class ClusterLogs {
         .headMap(term)
         .forEach((in, index) -> {
           if (!log.agreesWith(committed, index)) {
-            throw new BrokenPromiseException(
+            throw new InvariantViolationException(
                 ServerInvariant.LEADER_COMPLETENESS,
                 "%s leads term %d without entry %d, committed in term %d"
                     .formatted(node, term, index, in),
@@ -114,7 +114,7 @@ final class ClusterLogs {
         .headMap(term)
         .forEach((in, answer) -> {
           if (log.lastIndex() < answer.index() || log.hash(answer.index()) != answer.hash()) {
-            throw new BrokenPromiseException(
+            throw new InvariantViolationException(
                 ServerInvariant.ANSWERED_WRITES_STAY,
                 "%s leads term %d without entry %d, which was acknowledged to a client in term %d"
                     .formatted(node, term, answer.index(), in),
@@ -148,14 +148,14 @@ final class ClusterLogs {
     LogCopy.Entries log = copy(node).entries;
     int copiesOnDisk = copiesOnDisk(copy(node), index, members);
     if (copiesOnDisk < members.quorum()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.MAJORITY_COMMITS,
           "%s commits entry %d in term %d, which %d of %d nodes have"
               .formatted(node, index, term, copiesOnDisk, members.voters().size()),
           About.NOTHING.withNodes(node).withTerms(term).withEntries(index));
     }
     if (index < copy(node).termBegins(term)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.COMMITS_OWN_TERM,
           "%s commits entry %d in term %d, and that entry is from an earlier term"
               .formatted(node, index, term),
@@ -201,7 +201,7 @@ final class ClusterLogs {
    */
   void learns(String node, long index) {
     if (!copy(node).entries.agreesWith(committed, index)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.MAJORITY_COMMITS,
           "%s considers its entry %d committed, although no leader committed that entry"
               .formatted(node, index),

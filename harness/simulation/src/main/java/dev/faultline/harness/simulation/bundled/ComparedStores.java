@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.raft.etcd.KvStateMachine;
@@ -82,7 +82,7 @@ final class ComparedStores {
           difference(earlier, store, oldest)
               .or(() -> difference(store, earlier, oldest))
               .orElse(new Difference("the same contents are represented differently", Map.of()));
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           promise,
           "after entry %d %s".formatted(index, difference.words()),
           About.NOTHING.withNodes(other.node(), store.node()).withValues(difference.values()));

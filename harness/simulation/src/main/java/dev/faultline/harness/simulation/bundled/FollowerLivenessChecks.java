@@ -3,7 +3,7 @@ package dev.faultline.harness.simulation.bundled;
 import dev.faultline.checkers.About;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
 import dev.faultline.harness.simulation.bundled.WatchedIncarnation.Step;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.raft.consensus.BootState.Snapshot;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
@@ -77,7 +77,7 @@ final class FollowerLivenessChecks {
   private void answers(Step step, NodeId leader, RaftMessage.AppendRequest request, LogCopy log) {
     long term = step.after().term();
     if (request.term() < step.before().term() && !answers(step, leader)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.ANSWERS_LEADERS,
           "%s is in term %d and does not report that to %s, which contacted it as the leader of term %d"
               .formatted(node, term, leader, request.term()),
@@ -87,7 +87,7 @@ final class FollowerLivenessChecks {
         && request.entries().isEmpty()
         && stateSequence <= persistedSequence
         && (answeredTerm != term || answeredRound < request.round())) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.ANSWERS_LEADERS,
           ("%s does not answer its leader %s, which asks whether it has entry %d; its log ends with"
                   + " entry %d, and it has committed entry %d")
@@ -114,7 +114,7 @@ final class FollowerLivenessChecks {
         && snapshot.index() > log.committedIndex()
         && snapshot.index() < log.lastIndex()
         && log.entries.agreesWith(cluster.committed(node, snapshot.index()), snapshot.index())) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.KEEPS_LATER_ENTRIES,
           ("%s already has all entries of a snapshot up to entry %d, and discards the later ones,"
                   + " up to entry %d")
@@ -141,7 +141,7 @@ final class FollowerLivenessChecks {
             ? request.term() > before.term() && !wouldVote(step, candidate, request.term())
             : isFree(log.state(), candidate, request.term())
                 && !hasVoted(step, log.state(), candidate, request.term()))) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.VOTES_IF_IT_CAN,
           ("%s does not grant %s its %s for term %d, although it knows no leader and has not voted"
                   + " for another candidate; its log ends with %s, that of %s with %s%s")

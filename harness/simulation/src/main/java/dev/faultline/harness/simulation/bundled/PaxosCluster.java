@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.raft.consensus.Entry;
 import dev.faultline.raft.consensus.Entry.Payload;
@@ -93,7 +93,7 @@ final class PaxosCluster {
   void leads(String node, long number, int majority) {
     Set<String> by = promisers.getOrDefault(number, new TreeMap<>()).keySet();
     if (by.size() < majority) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.PROMISES_FIRST,
           "%s proposes under %d, which only %s has promised"
               .formatted(node, number, String.join(" and ", by)),
@@ -113,7 +113,7 @@ final class PaxosCluster {
   void accepts(String node, long number) {
     long least = promised.getOrDefault(node, 0L);
     if (number < least) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.PROMISE_KEPT,
           "%s accepts under %d and has promised %d".formatted(node, number, least),
           About.NOTHING.withNodes(node).withTerms(number, least),
@@ -128,7 +128,7 @@ final class PaxosCluster {
   void proposes(String node, long number, Entry entry) {
     Chosen already = chosen.get(entry.index());
     if (already != null && number > already.number() && !already.value().equals(Value.of(entry))) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.CHOSEN_VALUE_STAYS,
           "%s proposes %s for slot %d under %d, where %s was chosen under %d"
               .formatted(
@@ -141,7 +141,7 @@ final class PaxosCluster {
     }
     long before = entry.index() - 1;
     if (before > lastProposed.getOrDefault(number, 0L) && !isChosen(before)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.NO_OPEN_SLOT,
           "%s proposes for slot %d under %d, and for slot %d nothing, where none is chosen"
               .formatted(node, entry.index(), number, before),
@@ -168,7 +168,7 @@ final class PaxosCluster {
   private void choose(long slot, Chosen now) {
     Chosen before = chosen.putIfAbsent(slot, now);
     if (before != null && !before.value().equals(now.value())) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.ONE_VALUE,
           "%s is chosen for slot %d under %d, and %s was under %d"
               .formatted(now.value(), slot, now.number(), before.value(), before.number()),
@@ -186,7 +186,7 @@ final class PaxosCluster {
   void learns(String node, Entry entry) {
     Chosen known = chosen.get(entry.index());
     if (known == null || !known.value().equals(Value.of(entry))) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.ONLY_CHOSEN_LEARNT,
           "%s learns %s, first proposed under %d, for slot %d, for which %s is chosen"
               .formatted(

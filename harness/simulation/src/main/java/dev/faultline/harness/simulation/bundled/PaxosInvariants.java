@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.SimulatedMachine;
 import dev.faultline.raft.consensus.BootState;
@@ -49,7 +49,7 @@ final class PaxosInvariants extends WatchedIncarnation {
     if (latest.state().promised() < before.state().promised()
         || latest.lastSlot() < before.lastSlot()
         || !before.state().accepted().stream().allMatch(this::has)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
           "%s starts with %s, although it had %s on its disk"
               .formatted(node, words(latest), words(before)),
@@ -182,7 +182,7 @@ final class PaxosInvariants extends WatchedIncarnation {
 
   private void promises(long number, NodeEvent promise) {
     if (durable.state().promised() < number) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
           "%s promises %d, and has %s on its disk".formatted(node, number, words(durable)),
           About.NOTHING.withNodes(node).withTerms(number, durable.state().promised()),
@@ -199,7 +199,7 @@ final class PaxosInvariants extends WatchedIncarnation {
     for (long slot : answer.slots()) {
       // Once a value is chosen, a further acceptance need not be durable.
       if (!cluster.isChosen(slot) && !has(slot, answer.number())) {
-        throw new BrokenPromiseException(
+        throw new InvariantViolationException(
             ServerInvariant.STABLE_STORAGE,
             "%s accepts in slot %d under %d, and has %s on its disk"
                 .formatted(node, slot, answer.number(), words(durable)),

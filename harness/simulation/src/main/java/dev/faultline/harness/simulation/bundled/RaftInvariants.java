@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.simulation.bundled.RaftEvent.LogEnd;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.harness.system.SimulatedMachine;
@@ -103,7 +103,7 @@ final class RaftInvariants extends WatchedIncarnation {
     LogCopy.Entries committed = committed(boot.snapshot());
     log = new LogCopy(boot, committed);
     if (boot.snapshot() != null && !log.entries.agreesWith(committed, boot.snapshot().index())) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.COMMITTED_SNAPSHOT,
           "%s starts with a %s that does not match its log".formatted(node, boot.snapshot()),
           About.NOTHING.withNodes(node).withEntries(boot.snapshot().index()));
@@ -121,7 +121,7 @@ final class RaftInvariants extends WatchedIncarnation {
     if (!log.entries.agreesWith(before.entries, before.durableIndex())
         || !stands(before.durableState(), log.durableState())
         || !before.mayHaveLeft(log)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
           "%s starts with %s and %d entries, although it had %s and %d on its disk"
               .formatted(
@@ -134,7 +134,7 @@ final class RaftInvariants extends WatchedIncarnation {
           ballots.votesOf(node, before.durableState().term()));
     }
     if (!boot.log().isEmpty() && boot.log().getFirst().index() <= before.forgotten()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.LOG_COMPACTION,
           "%s starts with entry %d, although it had compacted its log up to entry %d"
               .formatted(node, boot.log().getFirst().index(), before.forgotten()),
@@ -213,7 +213,7 @@ final class RaftInvariants extends WatchedIncarnation {
     tellMembers();
     knows(status, status.members() != step.before().members());
     if (status.commitIndex() < step.before().commitIndex()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.COMMITTED_STAYS,
           "%s knew that entry %d was committed, and now its commit index is %d"
               .formatted(node, step.before().commitIndex(), status.commitIndex()),
@@ -247,7 +247,7 @@ final class RaftInvariants extends WatchedIncarnation {
    */
   private void isCurrent(ReadWitnesses.Served read, long index) {
     if (read.confirmed() && index < read.committedIndex()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.READS_ARE_CURRENT,
           ("%s answers a read as of entry %d, although entry %d was committed before the read was"
                   + " requested")
@@ -265,7 +265,7 @@ final class RaftInvariants extends WatchedIncarnation {
     if (status.members().index() != members.index()
         || (areNews
             && !List.copyOf(status.members().members()).equals(List.copyOf(members.members())))) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.MEMBERS_OF_LOG,
           "%s has applied entry %d, which makes the members %s, and still uses %s: %s"
               .formatted(
@@ -324,7 +324,7 @@ final class RaftInvariants extends WatchedIncarnation {
     }
     long term = log.entries.termAt(snapshot.index());
     if (snapshot.term() != term) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.SAME_SNAPSHOT,
           "the snapshot of %s up to entry %d names term %d, and that entry is of term %d"
               .formatted(node, snapshot.index(), snapshot.term(), term),
@@ -336,7 +336,7 @@ final class RaftInvariants extends WatchedIncarnation {
     Configuration kept = Remembered.of(snapshot, true).configuration();
     Configuration members = log.entries.membersAt(snapshot.index(), firstMembers);
     if (kept.index() != members.index()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.SAME_SNAPSHOT,
           "the snapshot of %s up to entry %d has the members of entry %d, not those of entry %d"
               .formatted(node, snapshot.index(), kept.index(), members.index()),
@@ -380,7 +380,7 @@ final class RaftInvariants extends WatchedIncarnation {
     long lastChange = members().index();
     Snapshot snapshot = persist.snapshot();
     if (snapshot != null && snapshot.index() <= log.committedIndex()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.COMMITTED_SNAPSHOT,
           "%s takes a snapshot up to entry %d, and has committed entry %d"
               .formatted(node, snapshot.index(), log.committedIndex()),
@@ -404,7 +404,7 @@ final class RaftInvariants extends WatchedIncarnation {
     if (status.role() == Role.LEADER
         && changes
         && status.commitIndex() < Math.max(lastChange, termBegins)) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.ONE_MEMBER_CHANGE,
           "%s changes members with entry %d of term %d, and has committed entry %d"
               .formatted(node, members().index(), status.term(), status.commitIndex()),
@@ -481,7 +481,7 @@ final class RaftInvariants extends WatchedIncarnation {
     ballots.voted(vote);
     List<NodeEvent> votes = ballots.votesOf(node, message.term());
     if (votes.size() > 1) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.ONE_VOTE,
           "%s votes for %s in term %d, although it already voted for another candidate"
               .formatted(node, candidate, message.term()),
@@ -490,7 +490,7 @@ final class RaftInvariants extends WatchedIncarnation {
     }
     machine.hold(ServerInvariant.ONE_VOTE, new Ballot(node, message.term()), candidate.name());
     if (!stands(new HardState(message.term(), candidate), log.durableState())) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
           "%s votes for %s in term %d, and has %s on its disk"
               .formatted(node, candidate, message.term(), words(log.durableState())),
@@ -500,7 +500,7 @@ final class RaftInvariants extends WatchedIncarnation {
 
   private void acknowledge(RaftMessage.AppendResponse answer) {
     if (answer.matchIndex() > log.durableIndex() || answer.term() > log.durableState().term()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
           "%s acknowledges entry %d in term %d, and has %s and %d entries on its disk%s"
               .formatted(

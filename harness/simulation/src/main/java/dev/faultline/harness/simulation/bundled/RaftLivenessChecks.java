@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.simulation.bundled.WatchedIncarnation.Step;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.raft.consensus.Configuration;
 import dev.faultline.raft.consensus.Configuration.Member;
 import dev.faultline.raft.consensus.Consensus.ConsensusStatus;
@@ -210,7 +210,7 @@ final class RaftLivenessChecks {
     heardUntilNanos = Math.max(heardUntilNanos, heardNanos + UNHEARD * timeoutNanos);
     if (nowNanos > heardUntilNanos) {
       long silenceNanos = nowNanos - heardUntilNanos + UNHEARD * timeoutNanos;
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.CHECK_QUORUM,
           "%s still leads term %d, %d ms after it last heard from a majority"
               .formatted(node, term, Duration.ofNanos(silenceNanos).toMillis()),
@@ -224,7 +224,7 @@ final class RaftLivenessChecks {
    */
   private void commits(ConsensusStatus now, LogCopy log, Configuration members) {
     if (now.commitIndex() < committableIndex && membersIndex == members.index()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.COMMITS_WHAT_IT_CAN,
           ("%s leads term %d and has committed entry %d, though a majority has had entry %d for long;"
                   + " the next one to be committed is of %s")
@@ -258,7 +258,7 @@ final class RaftLivenessChecks {
     idleLooks = isIdle ? idleLooks + 1 : 0;
     lastIndex = now.lastLogIndex();
     if (idleLooks > IDLE_LOOKS) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.TAKES_PROPOSALS,
           ("%s leads term %d and has applied its whole log, and still has not appended %d client"
                   + " proposals")
@@ -271,7 +271,7 @@ final class RaftLivenessChecks {
     boolean hasCommittedInTerm = now.commitIndex() >= log.termBegins(term);
     Optional<String> unanswered = reads.unanswered(members, hasCommittedInTerm, now.appliedIndex());
     if (unanswered.isPresent()) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.READS_ARE_ANSWERED,
           "%s leads term %d, a majority follows it, and %s".formatted(node, term, unanswered.get()),
           about());
@@ -298,7 +298,7 @@ final class RaftLivenessChecks {
    */
   private void speaksTo(NodeId name, Follower follower, Step step, LogCopy log) {
     if (!follower.told) {
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and has sent its member %s nothing for an election timeout"
               .formatted(node, term, name),
@@ -322,7 +322,7 @@ final class RaftLivenessChecks {
           lacksEntries
               ? "it has received no entry after entry "
               : "it has not learned the commit index up to entry ";
-      throw new BrokenPromiseException(
+      throw new InvariantViolationException(
           ServerInvariant.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and its member %s answers, but for %d election timeouts %s%d"
               .formatted(node, term, name, LOOKS_WITHOUT_NEWS, missing, entries),

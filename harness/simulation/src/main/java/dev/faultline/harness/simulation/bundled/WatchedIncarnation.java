@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import dev.faultline.checkers.About;
 import dev.faultline.harness.simulation.ClusterEffort;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.harness.system.SimulatedMachine;
@@ -31,9 +31,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * An observer between one incarnation of a node and its machine. Everything that the node recovers
  * from disk, receives, does and sends passes through it before it affects other nodes. From that
- * stream, a protocol-specific subclass models the node, throws a {@link BrokenPromiseException} if
- * an invariant is violated, counts coverage points and emits trace events. It returns nothing to
- * the node, so observing does not change the node's behaviour.
+ * stream, a protocol-specific subclass models the node, throws an {@link
+ * InvariantViolationException} if an invariant is violated, counts coverage points and emits trace
+ * events. It returns nothing to the node, so observing does not change the node's behaviour.
  */
 abstract class WatchedIncarnation implements HostedNode.Host {
 

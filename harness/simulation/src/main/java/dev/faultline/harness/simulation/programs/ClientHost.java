@@ -4,8 +4,8 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -98,7 +98,7 @@ public abstract class ClientHost implements AutoCloseable {
   public abstract void start(Setup setup) throws IOException;
 
   /** Applies the background fault rates in {@code settings} to nodes that share this host's JVM. */
-  public void become(WorldSettings settings) {}
+  public void become(SimulatorFaultRates settings) {}
 
   /** Returns the system's clients. Each of their calls completes within {@code timeout}. */
   public abstract ClientFactory clients(Duration timeout);

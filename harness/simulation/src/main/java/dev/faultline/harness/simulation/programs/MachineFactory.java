@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import java.io.IOException;
 
 /** Creates the machines of a {@link ProgramCluster}'s nodes. */
@@ -11,7 +11,7 @@ public interface MachineFactory {
   NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException;
 
   /** Returns whether a random power failure may hit several machines at once. */
-  default boolean sharesPowerFailures(WorldSettings settings) {
+  default boolean sharesPowerFailures(SimulatorFaultRates settings) {
     return true;
   }
 }

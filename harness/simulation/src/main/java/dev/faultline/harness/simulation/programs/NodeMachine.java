@@ -1,7 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.simulation.SimulatedClock;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -69,7 +69,7 @@ public interface NodeMachine {
   void resume();
 
   /** Applies the background fault rates in {@code settings}. All earlier writes become durable. */
-  void become(WorldSettings settings);
+  void become(SimulatorFaultRates settings);
 
   /** Applies a disk fault from the fault plan. */
   void setDisk(DiskState state);

@@ -12,10 +12,10 @@ import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.simulation.ClusterEffort;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
@@ -82,7 +82,7 @@ public final class ProgramCluster extends VirtualCluster {
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
   private final RandomGenerator power;
   private @Nullable MemberChanges members;
-  private WorldSettings settings;
+  private SimulatorFaultRates settings;
 
   /** The number of fsyncs by machines that have since been replaced. */
   private long earlierSyncs;
@@ -305,7 +305,8 @@ public final class ProgramCluster extends VirtualCluster {
         commands,
         linuxMachines(),
         new SimulatedClock(
-            WorldSettings.CALM, surroundings.seed().fork("clock of " + CommandFiles.NAME).random()),
+            SimulatorFaultRates.CALM,
+            surroundings.seed().fork("clock of " + CommandFiles.NAME).random()),
         Files.createDirectory(scratch.path().toRealPath().resolve(CommandFiles.NAME)));
   }
 
@@ -526,10 +527,10 @@ public final class ProgramCluster extends VirtualCluster {
             .settings()
             .without(
                 EnumSet.of(
-                    WorldFault.FLICKER,
-                    WorldFault.ABSENCE,
-                    WorldFault.STATICS,
-                    WorldFault.BLACKOUT)));
+                    SimulatorFault.FLICKER,
+                    SimulatorFault.ABSENCE,
+                    SimulatorFault.STATICS,
+                    SimulatorFault.BLACKOUT)));
   }
 
   @Override
@@ -538,7 +539,7 @@ public final class ProgramCluster extends VirtualCluster {
     return new ClusterEffort(network.sent(), earlierSyncs + syncs, 0, 0, 0);
   }
 
-  private void become(WorldSettings next) {
+  private void become(SimulatorFaultRates next) {
     settings = next;
     network.become(next);
     clientHost.become(next);

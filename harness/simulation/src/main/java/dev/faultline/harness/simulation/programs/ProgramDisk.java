@@ -3,8 +3,8 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.crash.WritebackOrder;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ public abstract class ProgramDisk {
   /** Wakes blocked syncs when the injected faults change. */
   private final List<Runnable> faultListeners = new ArrayList<>();
 
-  private WorldSettings world;
+  private SimulatorFaultRates world;
   private DiskState faults = DiskState.GOOD;
   private int writesSinceSync;
   private boolean hasReturnedError;
@@ -47,7 +47,7 @@ public abstract class ProgramDisk {
       Path directory,
       DataFile.Opener opener,
       RandomGenerator random,
-      WorldSettings world,
+      SimulatorFaultRates world,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
@@ -74,12 +74,12 @@ public abstract class ProgramDisk {
   }
 
   /** Returns the current sync latency and rates of random faults. */
-  protected final WorldSettings world() {
+  protected final SimulatorFaultRates world() {
     return world;
   }
 
   /** Sets the sync latency and the rates of random faults, and makes all earlier writes durable. */
-  public final void applySettings(WorldSettings settings) throws IOException {
+  public final void applySettings(SimulatorFaultRates settings) throws IOException {
     world = settings;
     model.syncAll();
   }
@@ -132,7 +132,7 @@ public abstract class ProgramDisk {
 
   /** Requests a power loss with the probability of the background fault. */
   protected final void mayLosePower() {
-    if (world.brings(WorldFault.FLICKER, random)) {
+    if (world.brings(SimulatorFault.FLICKER, random)) {
       requestPowerLoss();
     }
   }

@@ -3,7 +3,7 @@ package dev.faultline.harness.simulation.bundled;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.faultline.checkers.About;
-import dev.faultline.harness.system.BrokenPromiseException;
+import dev.faultline.harness.system.InvariantViolationException;
 import dev.faultline.harness.system.Promise;
 import dev.faultline.harness.system.SimulatedMachine;
 import java.lang.reflect.Proxy;
@@ -48,14 +48,14 @@ final class SharedMachines {
   private Object hold(Promise promise, Object about, Object fact) {
     Object known = facts.putIfAbsent(List.of(promise, about), fact);
     if (known != null && !known.equals(fact)) {
-      throw new BrokenPromiseException(promise, known + " and " + fact, About.NOTHING);
+      throw new InvariantViolationException(promise, known + " and " + fact, About.NOTHING);
     }
     return fact; // The proxy of a void method drops it.
   }
 
   /** Asserts that {@code breach} breaks {@code promise}. */
   static void assertBreaks(ServerInvariant promise, ThrowingCallable breach) {
-    assertThatExceptionOfType(BrokenPromiseException.class)
+    assertThatExceptionOfType(InvariantViolationException.class)
         .isThrownBy(breach)
         .extracting(broken -> broken.about().which())
         .isEqualTo(promise.word());

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -31,7 +31,7 @@ class StreamSocketTest {
   private final LoopbackNetwork network =
       new LoopbackNetwork(
           scheduler,
-          new SimulatedNetwork(scheduler, new SplittableRandom(1), WorldSettings.CALM),
+          new SimulatedNetwork(scheduler, new SplittableRandom(1), SimulatorFaultRates.CALM),
           scheduler::nowNanos);
   private final StreamSocket listener = create("server");
   private final StreamSocket client = create("client");

@@ -7,8 +7,8 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -58,7 +58,7 @@ class ProgramClusterTest {
             scheduler,
             seed,
             List.of(),
-            WorldSettings.CALM,
+            SimulatorFaultRates.CALM,
             events,
             NodeWatch.NONE,
             directory,

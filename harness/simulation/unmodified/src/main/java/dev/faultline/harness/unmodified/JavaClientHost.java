@@ -4,8 +4,8 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.NodeProbes;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.programs.ClientHost;
 import dev.faultline.harness.simulation.programs.ClientSockets;
 import dev.faultline.harness.simulation.programs.EventLoopEtcdClients;
@@ -124,7 +124,8 @@ final class JavaClientHost extends ClientHost {
             setup.folder(),
             null,
             setup.log(),
-            new SimulatedClock(WorldSettings.CALM, surroundings.seed().fork("clock").random()),
+            new SimulatedClock(
+                SimulatorFaultRates.CALM, surroundings.seed().fork("clock").random()),
             unused -> {});
     process.began(); // Keeps the process alive even when all client threads have exited.
     JavaRandomness.beginPools();
@@ -158,7 +159,7 @@ final class JavaClientHost extends ClientHost {
   }
 
   @Override
-  public void become(WorldSettings settings) {
+  public void become(SimulatorFaultRates settings) {
     world.become(settings);
   }
 

@@ -2,8 +2,8 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.DataFile;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.programs.ProgramDisk;
 import dev.faultline.harness.simulation.programs.SharedMapping;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
@@ -101,7 +101,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
       Path directory,
       RandomGenerator random,
       RandomGenerator blackouts,
-      WorldSettings world,
+      SimulatorFaultRates world,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
@@ -306,7 +306,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    */
   @Override
   public void afterChange(String path) {
-    double share = world().share(WorldFault.BLACKOUT);
+    double share = world().share(SimulatorFault.BLACKOUT);
     if (share == 0) {
       return;
     }
@@ -337,7 +337,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     syncs++;
     countSync();
     long stallNanos =
-        world().brings(WorldFault.STALL, random()) ? random().nextLong(LONGEST_STALL_NANOS) : 0;
+        world().brings(SimulatorFault.STALL, random()) ? random().nextLong(LONGEST_STALL_NANOS) : 0;
     long endNanos = System.nanoTime() + random().nextLong(world().syncNanos()) + 1 + stallNanos;
     if (canLosePower) {
       mayLosePower();

@@ -1,9 +1,9 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -45,8 +45,8 @@ final class JavaMachine implements NodeMachine {
             around.chance("blackouts of " + setup.node()),
             around.settings().calm(),
             around.breaksDisks()
-                || around.settings().share(WorldFault.FLICKER) > 0
-                || around.settings().share(WorldFault.BLACKOUT) > 0,
+                || around.settings().share(SimulatorFault.FLICKER) > 0
+                || around.settings().share(SimulatorFault.BLACKOUT) > 0,
             setup.powerFails());
   }
 
@@ -115,7 +115,7 @@ final class JavaMachine implements NodeMachine {
   }
 
   @Override
-  public void become(WorldSettings settings) {
+  public void become(SimulatorFaultRates settings) {
     try {
       disk.applySettings(settings);
     } catch (IOException e) {

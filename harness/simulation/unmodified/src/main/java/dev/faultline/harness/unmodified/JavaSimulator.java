@@ -4,10 +4,10 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.simulation.programs.MachineFactory;
 import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.simulation.programs.ProgramCluster;
@@ -64,8 +64,8 @@ record JavaSimulator(SystemUnderTest system, SystemOptions options) implements S
     }
 
     @Override
-    public boolean sharesPowerFailures(WorldSettings settings) {
-      return settings.share(WorldFault.BLACKOUT) > 0;
+    public boolean sharesPowerFailures(SimulatorFaultRates settings) {
+      return settings.share(SimulatorFault.BLACKOUT) > 0;
     }
   }
 

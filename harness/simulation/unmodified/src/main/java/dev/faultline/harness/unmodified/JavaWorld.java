@@ -1,8 +1,8 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.programs.ProgramCluster;
 import dev.faultline.harness.system.NodeEvent;
@@ -273,10 +273,10 @@ final class JavaWorld implements Hooks.World {
   }
 
   /** Applies the preemption and stall rates in {@code settings}. */
-  void become(WorldSettings settings) {
-    races = settings.share(WorldFault.RACE);
-    Statics.countPlain = settings.share(WorldFault.STATICS) > 0;
-    absences.become(settings.share(WorldFault.ABSENCE) > 0 || Statics.countPlain);
+  void become(SimulatorFaultRates settings) {
+    races = settings.share(SimulatorFault.RACE);
+    Statics.countPlain = settings.share(SimulatorFault.STATICS) > 0;
+    absences.become(settings.share(SimulatorFault.ABSENCE) > 0 || Statics.countPlain);
   }
 
   /** Returns the step budget of the next slice. Client threads are never preempted. */

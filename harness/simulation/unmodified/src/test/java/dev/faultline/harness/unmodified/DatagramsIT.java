@@ -2,7 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -158,7 +158,7 @@ class DatagramsIT {
     }
   }
 
-  private List<Integer> received(String name, long seed, Map<WorldFault, Double> faults)
+  private List<Integer> received(String name, long seed, Map<SimulatorFault, Double> faults)
       throws Exception {
     Path logs = Files.createDirectory(directory.resolve(name));
     List<String> printed = SimulatedProgram.run(Counter.class, seed, faults, 2, logs);
@@ -167,7 +167,8 @@ class DatagramsIT {
 
   @Test
   void aSeedDecidesWhichAreLostAndWhichComeTwice() throws Exception {
-    Map<WorldFault, Double> faults = Map.of(WorldFault.LOSS, 0.2, WorldFault.REPETITION, 0.2);
+    Map<SimulatorFault, Double> faults =
+        Map.of(SimulatorFault.LOSS, 0.2, SimulatorFault.REPETITION, 0.2);
     List<Integer> first = received("first", 1, faults);
 
     assertThat(first).isNotEqualTo(first.stream().sorted().toList());

@@ -2,7 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -101,7 +101,9 @@ class LostPowerIT {
 
   @Test
   void aFileReturnsToAnEarlierState() throws Exception {
-    assertThat(SimulatedProgram.run(Cutter.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory))
+    assertThat(
+            SimulatedProgram.run(
+                Cutter.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory))
         .containsExactly("true true", "[exit code 0]");
   }
 
@@ -136,7 +138,9 @@ class LostPowerIT {
 
   @Test
   void aWriteIsTornAtABlockBoundary() throws Exception {
-    assertThat(SimulatedProgram.run(Tearer.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory))
+    assertThat(
+            SimulatedProgram.run(
+                Tearer.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory))
         .containsExactly("true", "true", "[exit code 0]");
   }
 
@@ -150,7 +154,7 @@ class LostPowerIT {
   @Test
   void theNewestUnsyncedWritesAreLost() throws Exception {
     List<String> printed =
-        SimulatedProgram.run(Writer.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory);
+        SimulatedProgram.run(Writer.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory);
 
     assertThat(printed).hasSize(4).startsWith("all").endsWith("a whole: true", "[exit code 0]");
     int left = Integer.parseInt(printed.get(1).substring("written: ".length()));
@@ -248,7 +252,8 @@ class LostPowerIT {
     Map<String, Integer> lengths = new LinkedHashMap<>();
     Set<String> losers = new LinkedHashSet<>();
     for (String line :
-        SimulatedProgram.run(Recorder.class, 1, Map.of(WorldFault.FLICKER, 0.1), 1, directory)) {
+        SimulatedProgram.run(
+            Recorder.class, 1, Map.of(SimulatorFault.FLICKER, 0.1), 1, directory)) {
       int colon = line.indexOf(": ");
       if (colon > 0) {
         String way = line.substring(0, colon);
@@ -284,7 +289,8 @@ class LostPowerIT {
   @Test
   void aNodeThatNeverSyncsAlsoLosesPower() throws Exception {
     assertThat(
-            SimulatedProgram.run(Careless.class, 1, Map.of(WorldFault.FLICKER, 0.1), 1, directory))
+            SimulatedProgram.run(
+                Careless.class, 1, Map.of(SimulatorFault.FLICKER, 0.1), 1, directory))
         .containsExactly("began again", "[exit code 0]");
   }
 
@@ -308,7 +314,7 @@ class LostPowerIT {
   @Test
   void powerMayFailRightAfterAFileWasWrittenOrRenamed() throws Exception {
     List<String> printed =
-        SimulatedProgram.run(Renamer.class, 1, Map.of(WorldFault.BLACKOUT, 1.0), 1, directory);
+        SimulatedProgram.run(Renamer.class, 1, Map.of(SimulatorFault.BLACKOUT, 1.0), 1, directory);
 
     assertThat(printed).startsWith("written").doesNotContain("unreachable");
     assertThat(printed.get(printed.size() - 2)).isIn("found 0 bytes", "found 10 bytes");
@@ -356,7 +362,7 @@ class LostPowerIT {
   @Test
   void namesAndMappedPagesAreLostUnlessTheyWereForced() throws Exception {
     List<String> printed =
-        SimulatedProgram.run(Changer.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory);
+        SimulatedProgram.run(Changer.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory);
 
     assertThat(printed).hasSize(2 * Changer.ROUNDS + 1);
     assertThat(new TreeSet<>(printed))
@@ -389,7 +395,7 @@ class LostPowerIT {
   void powerMayFailOnSeveralMachinesAtOnce() throws Exception {
     assertThat(
             SimulatedProgram.run(
-                Neighbour.class, 1, Map.of(WorldFault.BLACKOUT, 1.0), 3, directory))
+                Neighbour.class, 1, Map.of(SimulatorFault.BLACKOUT, 1.0), 3, directory))
         .startsWith("begins", "begins")
         .endsWith("[exit code 0]");
   }

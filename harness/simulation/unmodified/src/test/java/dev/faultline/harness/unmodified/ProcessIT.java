@@ -2,7 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.unmodified.hidden.Holder;
 import java.io.File;
 import java.io.FileOutputStream;
@@ -255,7 +255,9 @@ class ProcessIT {
   @Tag("nightly")
   @Test
   void whatADeadProcessHadIsThereForItsNextLife() throws Exception {
-    assertThat(SimulatedProgram.run(Mortal.class, 1, Map.of(WorldFault.FLICKER, 1.0), 1, directory))
+    assertThat(
+            SimulatedProgram.run(
+                Mortal.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory))
         .containsExactly("[exit code 0]");
   }
 

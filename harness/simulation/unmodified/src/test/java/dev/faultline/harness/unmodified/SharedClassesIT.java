@@ -2,7 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -186,7 +186,7 @@ class SharedClassesIT {
 
     assertThat(SimulatedProgram.run(Counter.class, 1, calm))
         .containsExactly("all", "over", "[exit code 0]");
-    assertThat(SimulatedProgram.run(Counter.class, 1, Map.of(WorldFault.RACE, 0.05), 1, racing))
+    assertThat(SimulatedProgram.run(Counter.class, 1, Map.of(SimulatorFault.RACE, 0.05), 1, racing))
         .containsExactly("some were lost", "over", "[exit code 0]");
   }
 
@@ -229,11 +229,12 @@ class SharedClassesIT {
     Path lasting = Files.createDirectory(directory.resolve("lasting"));
 
     assertThat(
-            SimulatedProgram.run(CheckThenAct.class, 1, Map.of(WorldFault.RACE, 0.05), 1, racing))
+            SimulatedProgram.run(
+                CheckThenAct.class, 1, Map.of(SimulatorFault.RACE, 0.05), 1, racing))
         .containsExactly("each once", "[exit code 0]");
     assertThat(
             SimulatedProgram.run(
-                CheckThenAct.class, 1, Map.of(WorldFault.ABSENCE, 1.0), 1, lasting))
+                CheckThenAct.class, 1, Map.of(SimulatorFault.ABSENCE, 1.0), 1, lasting))
         .containsExactly("some twice", "[exit code 0]");
   }
 
@@ -273,10 +274,12 @@ class SharedClassesIT {
     Path plain = Files.createDirectory(directory.resolve("plain"));
 
     assertThat(
-            SimulatedProgram.run(PlainCounter.class, 1, Map.of(WorldFault.ABSENCE, 1.0), 1, absent))
+            SimulatedProgram.run(
+                PlainCounter.class, 1, Map.of(SimulatorFault.ABSENCE, 1.0), 1, absent))
         .containsExactly("each once", "[exit code 0]");
     assertThat(
-            SimulatedProgram.run(PlainCounter.class, 1, Map.of(WorldFault.STATICS, 1.0), 1, plain))
+            SimulatedProgram.run(
+                PlainCounter.class, 1, Map.of(SimulatorFault.STATICS, 1.0), 1, plain))
         .containsExactly("some twice", "[exit code 0]");
   }
 }

@@ -7,10 +7,10 @@ import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
 import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.NodeWatch;
@@ -75,7 +75,7 @@ final class SimulatedProgram {
   static List<String> run(
       Class<?> program,
       long seed,
-      Map<WorldFault, Double> faults,
+      Map<SimulatorFault, Double> faults,
       int processes,
       Path logs,
       String... arguments)
@@ -86,7 +86,7 @@ final class SimulatedProgram {
   private static List<String> run(
       Class<?> program,
       long seed,
-      Map<WorldFault, Double> faults,
+      Map<SimulatorFault, Double> faults,
       int processes,
       int times,
       Path logs,
@@ -141,7 +141,7 @@ final class SimulatedProgram {
             scheduler,
             new Seed(Long.parseLong(told[1])),
             List.of(),
-            new WorldSettings(1, 1_000_000, 1_000_000, faults(told[3]), Set.of()),
+            new SimulatorFaultRates(1, 1_000_000, 1_000_000, faults(told[3]), Set.of()),
             new ClusterEvents() {
               @Override
               public void exited(NodeExit exit) {
@@ -189,14 +189,14 @@ final class SimulatedProgram {
     }
   }
 
-  private static Map<WorldFault, Double> faults(String text) {
+  private static Map<SimulatorFault, Double> faults(String text) {
     return text.isEmpty()
         ? Map.of()
         : Arrays.stream(text.split(","))
             .map(fault -> fault.split("="))
             .collect(
                 Collectors.toMap(
-                    fault -> WorldFault.valueOf(fault[0]), fault -> Double.valueOf(fault[1])));
+                    fault -> SimulatorFault.valueOf(fault[0]), fault -> Double.valueOf(fault[1])));
   }
 
   private static final class OneProgram extends JavaSystem {

@@ -2,8 +2,8 @@ package dev.faultline.harness.linux.fs;
 
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.linux.trace.CLibrary;
-import dev.faultline.harness.simulation.WorldFault;
-import dev.faultline.harness.simulation.WorldSettings;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.programs.ProgramDisk;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,7 +33,7 @@ public final class LinuxDisk extends ProgramDisk {
   public LinuxDisk(
       Path directory,
       RandomGenerator random,
-      WorldSettings world,
+      SimulatorFaultRates world,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
@@ -88,7 +88,7 @@ public final class LinuxDisk extends ProgramDisk {
    */
   public long beginSyncNanos() {
     countSync();
-    long stallNanos = world().brings(WorldFault.STALL, random()) ? stallNanos() : 0;
+    long stallNanos = world().brings(SimulatorFault.STALL, random()) ? stallNanos() : 0;
     if (tracksWrites()) {
       mayLosePower();
     }

@@ -8,7 +8,7 @@ import java.util.List;
  * cannot observe. It stops the node that detected the violation, and its message becomes the text
  * of the finding.
  */
-public final class BrokenPromiseException extends RuntimeException {
+public final class InvariantViolationException extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
@@ -19,12 +19,12 @@ public final class BrokenPromiseException extends RuntimeException {
    * Creates an exception from descriptions of the invariant and the violation, without structured
    * details.
    */
-  public BrokenPromiseException(String promise, String breach) {
+  public InvariantViolationException(String promise, String breach) {
     this(Promise.of(promise), breach, About.NOTHING);
   }
 
   /** Creates an exception with structured details but no supporting events. */
-  public BrokenPromiseException(Promise promise, String breach, About seen) {
+  public InvariantViolationException(Promise promise, String breach, About seen) {
     this(promise, breach, seen, List.of());
   }
 
@@ -35,7 +35,7 @@ public final class BrokenPromiseException extends RuntimeException {
    * @param seen the nodes, terms, entries and key values that the check observed
    * @param events the node events that prove the violation, as reported to {@link NodeWatch}
    */
-  public BrokenPromiseException(
+  public InvariantViolationException(
       Promise promise, String breach, About seen, List<? extends NodeEvent> events) {
     super(promise.text() + ", but " + breach);
     this.about = seen.withWhich(promise.word());

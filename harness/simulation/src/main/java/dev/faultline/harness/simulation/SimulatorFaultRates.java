@@ -19,29 +19,30 @@ import java.util.random.RandomGenerator;
  * @param faults the rate of each enabled fault
  * @param aimed the message faults that hit rare message types more often
  */
-public record WorldSettings(
+public record SimulatorFaultRates(
     long hopNanos,
     long longestDelayNanos,
     long syncNanos,
-    Map<WorldFault, Double> faults,
-    Set<WorldFault> aimed) {
+    Map<SimulatorFault, Double> faults,
+    Set<SimulatorFault> aimed) {
 
-  private static final List<WorldFault> YOUNGER = List.of(WorldFault.AMBUSH, WorldFault.RACE);
+  private static final List<SimulatorFault> YOUNGER =
+      List.of(SimulatorFault.AMBUSH, SimulatorFault.RACE);
 
   private static final long QUICKEST_HOP_NANOS = 200_000;
   private static final long QUICKEST_SYNC_NANOS = 100_000;
 
   /** Settings with no background faults. */
-  public static final WorldSettings CALM =
-      new WorldSettings(
+  public static final SimulatorFaultRates CALM =
+      new SimulatorFaultRates(
           Duration.ofMillis(1).toNanos(), 0, Duration.ofMillis(2).toNanos(), Map.of(), Set.of());
 
   /** Creates settings with defensive copies of {@code faults} and {@code aimed}. */
-  public WorldSettings {
-    Map<WorldFault, Double> copy = new EnumMap<>(WorldFault.class);
+  public SimulatorFaultRates {
+    Map<SimulatorFault, Double> copy = new EnumMap<>(SimulatorFault.class);
     copy.putAll(faults);
     faults = copy;
-    Set<WorldFault> copyOfAimed = EnumSet.noneOf(WorldFault.class);
+    Set<SimulatorFault> copyOfAimed = EnumSet.noneOf(SimulatorFault.class);
     copyOfAimed.addAll(aimed);
     aimed = copyOfAimed;
   }
@@ -50,35 +51,35 @@ public record WorldSettings(
    * Generates random settings. Each fault is disabled in half of the runs, so that it cannot mask
    * the others.
    */
-  public static WorldSettings draw(RandomGenerator random) {
+  public static SimulatorFaultRates draw(RandomGenerator random) {
     long hopNanos = random.nextLong(QUICKEST_HOP_NANOS, Duration.ofMillis(10).toNanos());
     long longestDelayNanos =
         random.nextLong(Duration.ofMillis(20).toNanos(), Duration.ofSeconds(3).toNanos());
     long syncNanos = random.nextLong(QUICKEST_SYNC_NANOS, Duration.ofMillis(30).toNanos());
-    Map<WorldFault, Double> faults = new EnumMap<>(WorldFault.class);
-    for (WorldFault fault : WorldFault.values()) {
+    Map<SimulatorFault, Double> faults = new EnumMap<>(SimulatorFault.class);
+    for (SimulatorFault fault : SimulatorFault.values()) {
       if (!YOUNGER.contains(fault)
-          && !WorldFault.ASKED_FOR.contains(fault)
+          && !SimulatorFault.ASKED_FOR.contains(fault)
           && random.nextBoolean()) {
         faults.put(fault, random.nextDouble(fault.most()));
       }
     }
-    Set<WorldFault> aimed = EnumSet.noneOf(WorldFault.class);
-    for (WorldFault fault : WorldFault.OF_MESSAGES) {
+    Set<SimulatorFault> aimed = EnumSet.noneOf(SimulatorFault.class);
+    for (SimulatorFault fault : SimulatorFault.OF_MESSAGES) {
       if (random.nextBoolean()) {
         aimed.add(fault);
       }
     }
-    for (WorldFault fault : YOUNGER) { // Chosen last, so that seeds keep their other settings.
+    for (SimulatorFault fault : YOUNGER) { // Chosen last, so that seeds keep their other settings.
       if (random.nextBoolean()) {
         faults.put(fault, random.nextDouble(fault.most()));
       }
     }
-    return new WorldSettings(hopNanos, longestDelayNanos, syncNanos, faults, aimed);
+    return new SimulatorFaultRates(hopNanos, longestDelayNanos, syncNanos, faults, aimed);
   }
 
   /** Returns the rate of {@code fault}, or 0 if it is disabled. */
-  public double share(WorldFault fault) {
+  public double share(SimulatorFault fault) {
     Double share = faults.get(fault); // Hot path: getOrDefault would box the default.
     return share == null ? 0 : share;
   }
@@ -87,37 +88,38 @@ public record WorldSettings(
    * Decides at random whether {@code fault} occurs now. Consumes no random number if the fault is
    * disabled.
    */
-  public boolean brings(WorldFault fault, RandomGenerator random) {
+  public boolean brings(SimulatorFault fault, RandomGenerator random) {
     double share = share(fault);
     return share > 0 && random.nextDouble() < share;
   }
 
   /** Returns a copy with the {@code spared} faults disabled and all other rates unchanged. */
-  public WorldSettings without(Collection<WorldFault> spared) {
-    Map<WorldFault, Double> left = new EnumMap<>(WorldFault.class);
+  public SimulatorFaultRates without(Collection<SimulatorFault> spared) {
+    Map<SimulatorFault, Double> left = new EnumMap<>(SimulatorFault.class);
     left.putAll(faults);
     left.keySet().removeAll(spared);
-    return new WorldSettings(hopNanos, longestDelayNanos, syncNanos, left, aimed);
+    return new SimulatorFaultRates(hopNanos, longestDelayNanos, syncNanos, left, aimed);
   }
 
   /** Returns a copy with the {@code asked} faults enabled at their maximum rates. */
-  public WorldSettings with(Collection<WorldFault> asked) {
-    Map<WorldFault, Double> all = new EnumMap<>(WorldFault.class);
+  public SimulatorFaultRates with(Collection<SimulatorFault> asked) {
+    Map<SimulatorFault, Double> all = new EnumMap<>(SimulatorFault.class);
     all.putAll(faults);
     asked.forEach(fault -> all.put(fault, fault.most()));
-    return new WorldSettings(hopNanos, longestDelayNanos, syncNanos, all, aimed);
+    return new SimulatorFaultRates(hopNanos, longestDelayNanos, syncNanos, all, aimed);
   }
 
   /** Returns a copy with all background faults disabled except clock drift. */
-  public WorldSettings calm() {
-    return without(EnumSet.complementOf(EnumSet.of(WorldFault.DRIFT)));
+  public SimulatorFaultRates calm() {
+    return without(EnumSet.complementOf(EnumSet.of(SimulatorFault.DRIFT)));
   }
 
   /**
    * Returns a copy with no background faults except clock drift, and with the lowest network and
    * disk latencies.
    */
-  WorldSettings quickest() {
-    return new WorldSettings(QUICKEST_HOP_NANOS, 0, QUICKEST_SYNC_NANOS, calm().faults, aimed);
+  SimulatorFaultRates quickest() {
+    return new SimulatorFaultRates(
+        QUICKEST_HOP_NANOS, 0, QUICKEST_SYNC_NANOS, calm().faults, aimed);
   }
 }

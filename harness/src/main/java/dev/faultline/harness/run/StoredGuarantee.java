@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  *
  * @param plugins the class loader of the checker
  */
-public record StoredPromise(Checker checker, URLClassLoader plugins) implements AutoCloseable {
+public record StoredGuarantee(Checker checker, URLClassLoader plugins) implements AutoCloseable {
 
   /**
    * Returns the checker of the run in {@code path} if the history alone does not determine the
@@ -39,14 +39,14 @@ public record StoredPromise(Checker checker, URLClassLoader plugins) implements 
    * @return the checker; empty if {@code path} contains no run or its history is sufficient
    * @throws UserError if the workload is not available
    */
-  public static Optional<StoredPromise> beyondHistory(Path path, List<Path> plugins)
+  public static Optional<StoredGuarantee> beyondHistory(Path path, List<Path> plugins)
       throws IOException {
     Path file = path.resolve("scenario.yaml");
     if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
     Scenario scenario = Reanalysis.scenario(file, plugins);
-    StoredPromise promise = of(scenario);
+    StoredGuarantee promise = of(scenario);
     if (WorkloadCatalog.isOurs(scenario.workload())
         && !(promise.checker() instanceof TransactionChecker)) {
       promise.close();
@@ -59,10 +59,10 @@ public record StoredPromise(Checker checker, URLClassLoader plugins) implements 
    * Loads the workload's checker. Plugins are not loaded for a built-in workload, even if the
    * system came from one.
    */
-  private static StoredPromise of(Scenario scenario) {
+  private static StoredGuarantee of(Scenario scenario) {
     boolean isOurs = WorkloadCatalog.isOurs(scenario.workload());
     URLClassLoader plugins = Plugins.loader(isOurs ? List.of() : scenario.cluster().plugins());
-    return new StoredPromise(
+    return new StoredGuarantee(
         WorkloadCatalog.in(plugins).choose(scenario).workload().checker(), plugins);
   }
 
@@ -72,7 +72,7 @@ public record StoredPromise(Checker checker, URLClassLoader plugins) implements 
    *
    * @param remarks receives a message if the workload is not available
    */
-  static StoredPromise of(Scenario scenario, RunDirectory directory, Consumer<String> remarks)
+  static StoredGuarantee of(Scenario scenario, RunDirectory directory, Consumer<String> remarks)
       throws IOException {
     try {
       return of(scenario);
@@ -89,7 +89,7 @@ public record StoredPromise(Checker checker, URLClassLoader plugins) implements 
                   before.isPresent()
                       ? "its checker's original result is kept"
                       : "its guarantees cannot be checked"));
-      return new StoredPromise(
+      return new StoredGuarantee(
           new Unchanged(before.orElseGet(() -> unjudged(scenario.workload()))),
           Plugins.loader(List.of()));
     }

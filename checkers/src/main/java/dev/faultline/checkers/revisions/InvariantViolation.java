@@ -5,7 +5,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Witness;
 
 /** A violated guarantee. It is thrown to stop checking the operation that revealed it. */
-final class BrokenPromise extends RuntimeException {
+final class InvariantViolation extends RuntimeException {
 
   private static final long serialVersionUID = 1L;
 
@@ -21,7 +21,7 @@ final class BrokenPromise extends RuntimeException {
    * @param about the relevant revisions, and the values of keys at those revisions
    * @param events one event of each operation in the evidence; negative indexes are ignored
    */
-  BrokenPromise(RevisionAnomaly kind, String claim, About about, int... events) {
+  InvariantViolation(RevisionAnomaly kind, String claim, About about, int... events) {
     super(claim, null, false, false);
     this.kind = kind;
     this.about = about;

@@ -7,14 +7,14 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /** An input stream whose text is generated from another stream on demand, one piece at a time. */
-abstract class MadeText extends InputStream {
+abstract class GeneratedTextStream extends InputStream {
 
   private final InputStream source;
   private byte[] piece = new byte[0];
   private int position;
 
   /** Creates a stream. Closing it also closes {@code source}. */
-  MadeText(InputStream source) {
+  GeneratedTextStream(InputStream source) {
     this.source = source;
   }
 

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 /**
  * The descriptions of a campaign and its findings that terminal, Markdown and HTML reports share.
  */
-public final class CampaignWords {
+public final class CampaignText {
 
   /**
    * The verdict of a campaign that is still running or was interrupted, and has found no unaccepted
@@ -38,7 +38,7 @@ public final class CampaignWords {
 
   private static final int MAX_CONFIGURATIONS = 3;
 
-  private CampaignWords() {}
+  private CampaignText() {}
 
   /** Returns the overall verdict: INVALID, UNFINISHED, VALID or UNKNOWN. */
   public static String verdict(Campaign campaign) {

@@ -10,7 +10,7 @@ import java.util.Locale;
  * constants determines the run that a seed produces, and their names appear in stored results, so
  * neither may change.
  */
-public enum WorldFault {
+public enum SimulatorFault {
   /** Rate: per message. */
   LOSS(0.02, "loss", "Drop messages. On a TCP connection, the data arrives late instead."),
   /** Rate: per message. */
@@ -86,17 +86,17 @@ public enum WorldFault {
       "Isolate two to five leaders in a row, most of them as soon as they are elected.");
 
   /** The faults that affect individual messages. */
-  static final List<WorldFault> OF_MESSAGES = List.of(LOSS, REPETITION, DELAY);
+  static final List<SimulatorFault> OF_MESSAGES = List.of(LOSS, REPETITION, DELAY);
 
   /** The opt-in faults. A seed never enables them; {@code --with} does. */
-  public static final List<WorldFault> ASKED_FOR =
+  public static final List<SimulatorFault> ASKED_FOR =
       List.of(ABSENCE, STATICS, BLACKOUT, SILENCE, OPERATORS, COUPS);
 
   private final double most;
   private final String word;
   private final String description;
 
-  WorldFault(double most, String word, String description) {
+  SimulatorFault(double most, String word, String description) {
     this.most = most;
     this.word = word;
     this.description = description;

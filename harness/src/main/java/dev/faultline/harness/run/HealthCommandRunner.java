@@ -22,7 +22,7 @@ import java.util.function.Function;
  * @param check the health check; fails for an unhealthy node
  * @param others the locations that may contain the cluster's own commands
  */
-record HealthPlace(
+record HealthCommandRunner(
     List<String> nodes, Function<String, CompletionStage<Void>> check, List<CommandRunner> others)
     implements CommandRunner {
 

@@ -13,21 +13,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-class HealthPlaceTest {
+class HealthCommandRunnerTest {
 
   private static final TestCommand OWN = TestCommand.of("t", "anytime_look").orElseThrow();
 
   @Test
   void aClusterWithoutCommandsIsAskedForItsHealth() {
-    HealthPlace place = place(new Place(List.of()));
+    HealthCommandRunner place = place(new Place(List.of()));
     List<TestCommand> commands = place.list().toCompletableFuture().join();
     assertThat(commands).extracting(TestCommand::toString).containsExactly("anytime_health");
     assertThat(place.start(commands.getFirst(), Map.of()).end().toCompletableFuture())
         .isCompletedWithValue(new CommandEnd(0, "healthy: n1, n3"));
   }
 
-  private static HealthPlace place(CommandRunner... others) {
-    return new HealthPlace(
+  private static HealthCommandRunner place(CommandRunner... others) {
+    return new HealthCommandRunner(
         List.of("n1", "n2", "n3"),
         node ->
             node.equals("n2")
@@ -38,7 +38,7 @@ class HealthPlaceTest {
 
   @Test
   void oneThatHasSomeIsNot() {
-    HealthPlace place = place(new Place(List.of()), new Place(List.of(OWN)));
+    HealthCommandRunner place = place(new Place(List.of()), new Place(List.of(OWN)));
     assertThat(place.list().toCompletableFuture()).isCompletedWithValue(List.of());
   }
 

@@ -11,37 +11,37 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** How bad a world is. */
-class WorldSettingsTest {
+class SimulatorFaultRatesTest {
 
-  private static final WorldSettings BAD =
-      new WorldSettings(
+  private static final SimulatorFaultRates BAD =
+      new SimulatorFaultRates(
           1,
           2,
           3,
-          Map.of(WorldFault.LOSS, 0.1, WorldFault.FLICKER, 0.2, WorldFault.DRIFT, 0.3),
+          Map.of(SimulatorFault.LOSS, 0.1, SimulatorFault.FLICKER, 0.2, SimulatorFault.DRIFT, 0.3),
           Set.of());
 
   @Test
   void aWorldIsSparedWhatIsNamedAndNothingElse() {
-    assertThat(BAD.without(List.of(WorldFault.LOSS, WorldFault.FLICKER)))
-        .isEqualTo(new WorldSettings(1, 2, 3, Map.of(WorldFault.DRIFT, 0.3), Set.of()));
+    assertThat(BAD.without(List.of(SimulatorFault.LOSS, SimulatorFault.FLICKER)))
+        .isEqualTo(new SimulatorFaultRates(1, 2, 3, Map.of(SimulatorFault.DRIFT, 0.3), Set.of()));
     assertThat(BAD.without(List.of())).isEqualTo(BAD);
   }
 
   @Test
   void aWorldThatIsSparedEverythingIsCalm() {
-    assertThat(BAD.without(List.of(WorldFault.values())))
-        .isEqualTo(new WorldSettings(1, 2, 3, Map.of(), Set.of()));
+    assertThat(BAD.without(List.of(SimulatorFault.values())))
+        .isEqualTo(new SimulatorFaultRates(1, 2, 3, Map.of(), Set.of()));
   }
 
   @Test
   void eachIllIsMissingInHalfOfTheWorlds() {
     RandomGenerator random = new SplittableRandom(1);
-    List<WorldSettings> worlds =
-        Stream.generate(() -> WorldSettings.draw(random)).limit(1_000).toList();
-    for (WorldFault fault : WorldFault.values()) {
+    List<SimulatorFaultRates> worlds =
+        Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
+    for (SimulatorFault fault : SimulatorFault.values()) {
       long count = worlds.stream().filter(world -> world.share(fault) > 0).count();
-      if (WorldFault.ASKED_FOR.contains(fault)) {
+      if (SimulatorFault.ASKED_FOR.contains(fault)) {
         assertThat(count).isZero();
       } else {
         assertThat(count).isBetween(400L, 600L);
@@ -51,17 +51,17 @@ class WorldSettingsTest {
 
   @Test
   void aWorldHasWhatIsAskedForBesideWhatItHad() {
-    WorldSettings more = BAD.with(List.of(WorldFault.BLACKOUT));
-    assertThat(more.share(WorldFault.BLACKOUT)).isPositive();
-    assertThat(more.without(List.of(WorldFault.BLACKOUT))).isEqualTo(BAD);
+    SimulatorFaultRates more = BAD.with(List.of(SimulatorFault.BLACKOUT));
+    assertThat(more.share(SimulatorFault.BLACKOUT)).isPositive();
+    assertThat(more.without(List.of(SimulatorFault.BLACKOUT))).isEqualTo(BAD);
   }
 
   @Test
   void whatHitsMessagesIsAimedInHalfOfTheWorlds() {
     RandomGenerator random = new SplittableRandom(1);
-    List<WorldSettings> worlds =
-        Stream.generate(() -> WorldSettings.draw(random)).limit(1_000).toList();
-    for (WorldFault fault : WorldFault.OF_MESSAGES) {
+    List<SimulatorFaultRates> worlds =
+        Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
+    for (SimulatorFault fault : SimulatorFault.OF_MESSAGES) {
       assertThat(worlds.stream().filter(world -> world.aimed().contains(fault)).count())
           .isBetween(400L, 600L);
     }

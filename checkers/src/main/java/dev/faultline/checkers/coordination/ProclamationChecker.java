@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * one another, each must proclaim increasing values, and no response may be older than an earlier
  * one. Responses that include the store's revision are also ordered by revision.
  */
-final class LastWords {
+final class ProclamationChecker {
 
   /**
    * A leader and a value that it proclaimed.
@@ -66,14 +66,14 @@ final class LastWords {
   final List<Finding> findings = new ArrayList<>();
   long observations;
 
-  private LastWords(History history) {
+  private ProclamationChecker(History history) {
     this.history = history;
     this.witness = new Witness(history);
     this.ascent = new Ascent<>(witness, CoordinationAnomaly.STALE_WORD, false, this::heard);
   }
 
-  static LastWords read(History history) {
-    var words = new LastWords(history);
+  static ProclamationChecker read(History history) {
+    var words = new ProclamationChecker(history);
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) != Event.NEMESIS && isTold(history.f(i))) {
         words.see(i);

@@ -2,7 +2,7 @@ package dev.faultline.harness.scenario;
 
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.simulation.Branch;
-import dev.faultline.harness.simulation.WorldFault;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.ProgramKind;
 import java.util.List;
 import java.util.Optional;
@@ -10,31 +10,34 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Simulator settings that add to or override what the seed determines. */
-public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List<Branch> branches) {
+public record SimulatorFaultOptions(
+    List<SimulatorFault> added, List<SimulatorFault> spared, List<Branch> branches) {
 
-  public static final ScenarioKey<List<WorldFault>> WITH =
+  public static final ScenarioKey<List<SimulatorFault>> WITH =
       ofWorld(
           "with",
           "FAULTS",
           "Enable optional simulator faults: "
-              + words(WorldFault.ASKED_FOR)
+              + words(SimulatorFault.ASKED_FOR)
               + ". See 'list simulator-faults'.",
           text ->
               ScenarioKey.choose(
                   StoredNames.documentedFaults(text),
-                  WorldFault.ASKED_FOR.toArray(WorldFault[]::new),
-                  WorldFault::word),
-          WorldFault::word);
+                  SimulatorFault.ASKED_FOR.toArray(SimulatorFault[]::new),
+                  SimulatorFault::word),
+          SimulatorFault::word);
 
-  public static final ScenarioKey<List<WorldFault>> WITHOUT =
+  public static final ScenarioKey<List<SimulatorFault>> WITHOUT =
       ofWorld(
           "without",
           "FAULTS",
           "Disable simulator faults, such as power-loss. See 'list simulator-faults'.",
           text ->
               ScenarioKey.choose(
-                  StoredNames.documentedFaults(text), WorldFault.values(), WorldFault::word),
-          WorldFault::word);
+                  StoredNames.documentedFaults(text),
+                  SimulatorFault.values(),
+                  SimulatorFault::word),
+          SimulatorFault::word);
 
   public static final ScenarioKey<List<Branch>> BRANCH =
       ofWorld(
@@ -56,7 +59,7 @@ public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List
                       .map(text ->
                           ScenarioKey.choose(text, ProgramKind.values(), ProgramKind::word)),
               kind -> kind.map(ProgramKind::word).orElse(""))
-          .unusedWhere(WorldOptions::unlessSimulated);
+          .unusedWhere(SimulatorFaultOptions::unlessSimulated);
 
   static final List<ScenarioKey<?>> KEYS = List.of(WITH, WITHOUT, BRANCH, SIMULATED_AS);
 
@@ -65,8 +68,8 @@ public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List
         scenario.cluster().kind() != ClusterKind.SIMULATED, "it requires --cluster simulated");
   }
 
-  private static String words(List<WorldFault> faults) {
-    return faults.stream().map(WorldFault::word).collect(Collectors.joining(", "));
+  private static String words(List<SimulatorFault> faults) {
+    return faults.stream().map(SimulatorFault::word).collect(Collectors.joining(", "));
   }
 
   private static <T> ScenarioKey<List<T>> ofWorld(
@@ -82,6 +85,6 @@ public record WorldOptions(List<WorldFault> added, List<WorldFault> spared, List
             description,
             (given, unused) -> given.elements().map(reader).distinct().toList(),
             all -> all.isEmpty() ? "" : all.stream().map(writer).toList().toString())
-        .unusedWhere(WorldOptions::unlessSimulated);
+        .unusedWhere(SimulatorFaultOptions::unlessSimulated);
   }
 }
