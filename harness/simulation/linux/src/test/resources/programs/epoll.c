@@ -137,6 +137,50 @@ static void within(void) {
     close(inner); close(p[0]); close(p[1]);
 }
 
+static void invalid_targets(void) {
+    int path = open(".", O_PATH), closed = open("/etc/passwd", O_RDONLY);
+    close(closed);
+    SHOW(control(EPOLL_CTL_ADD, closed, EPOLLIN)); SHOW(control(EPOLL_CTL_DEL, closed, 0));
+    SHOW(control(EPOLL_CTL_ADD, path, EPOLLIN)); SHOW(control(EPOLL_CTL_ADD, -1, EPOLLIN));
+    close(path);
+}
+
+static void cycles(void) {
+    int outer = epoll, a = epoll_create(1), b = epoll_create(1), c = epoll_create(1);
+    epoll = a; SHOW(control(EPOLL_CTL_ADD, b, EPOLLIN));
+    epoll = b; SHOW(control(EPOLL_CTL_ADD, a, EPOLLIN)); SHOW(control(EPOLL_CTL_ADD, c, EPOLLIN));
+    epoll = c; SHOW(control(EPOLL_CTL_ADD, a, EPOLLIN));
+    epoll = a; SHOW(control(EPOLL_CTL_ADD, c, EPOLLIN)); // Two paths are no cycle.
+    epoll = outer; close(a); close(b); close(c);
+}
+
+static void exclusive(void) {
+    int p[2], inner = epoll_create(1);
+    pipe(p);
+    SHOW(control(EPOLL_CTL_ADD, p[0], EPOLLIN | EPOLLEXCLUSIVE | EPOLLONESHOT));
+    SHOW(control(EPOLL_CTL_ADD, p[0], EPOLLIN | EPOLLEXCLUSIVE | EPOLLRDHUP));
+    SHOW(control(EPOLL_CTL_ADD, inner, EPOLLIN | EPOLLEXCLUSIVE));
+    SHOW(control(EPOLL_CTL_MOD, p[0], EPOLLIN | EPOLLEXCLUSIVE));
+    SHOW(control(EPOLL_CTL_ADD, p[0], EPOLLIN | EPOLLEXCLUSIVE | EPOLLET));
+    SHOW(control(EPOLL_CTL_MOD, p[0], EPOLLIN));
+    SHOW(control(EPOLL_CTL_DEL, p[0], EPOLLEXCLUSIVE));
+    close(inner); close(p[0]); close(p[1]);
+}
+
+static void normal_data_edges(void) {
+    int e[2];
+    join(e);
+    control(EPOLL_CTL_ADD, e[0], EPOLLRDNORM | EPOLLET);
+    control(EPOLL_CTL_ADD, e[1], EPOLLWRNORM | EPOLLET);
+    look("EPOLLWRNORM", e[0], e[1]);
+    for (int i = 0; i < 2; i++) {
+        write(e[1], "a", 1); settle();
+        look("EPOLLRDNORM", e[0], e[1]);
+        look("not again", e[0], e[1]);
+    }
+    close(e[0]); close(e[1]);
+}
+
 static void *write_later(void *file) { settle(); write(*(int *) file, "x", 1); return 0; }
 
 static void waits(void) {
@@ -162,6 +206,7 @@ static void waits(void) {
 int main(void) {
     DO(epoll = epoll_create1(EPOLL_CLOEXEC));
     SHOW(epoll_create(0));
-    levels(); edges(); once(); copies(); many(); within(); waits();
+    levels(); edges(); once(); copies(); many(); within();
+    invalid_targets(); cycles(); exclusive(); normal_data_edges(); waits();
     return 0;
 }

@@ -15,6 +15,34 @@ static void list(const char *folder) {
     printf("\n");
 }
 
+static void sync_descriptors(void) {
+    int p[2], null = open("/dev/null", O_WRONLY), path = open(".", O_PATH), file = open("synced", O_CREAT | O_RDWR, 0600);
+    pipe(p);
+    SHOW(fsync(null)); SHOW(fdatasync(null)); SHOW(fsync(path)); SHOW(fsync(-1));
+    SHOW(syncfs(p[0])); SHOW(syncfs(null)); SHOW(syncfs(path)); SHOW(syncfs(-1)); SHOW(syncfs(9999));
+    close(file); SHOW(fsync(file)); SHOW(syncfs(file));
+    unlink("synced");
+}
+
+static volatile int alarms;
+static void count_alarm(int number) { alarms++; }
+
+// A signal neither fails a sync nor repeats a synchronous write.
+static void sync_during_signals(int flags) {
+    int file = open("log", O_CREAT | O_RDWR | O_APPEND | O_DSYNC, 0600), failures = 0, writes = 1;
+    write(file, "x", 1);
+    char *mapped = mmap(0, 4096, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    sigaction(SIGALRM, &(struct sigaction) {.sa_handler = count_alarm, .sa_flags = flags}, 0);
+    setitimer(ITIMER_REAL, &(struct itimerval) {{0, 1000}, {0, 1000}}, 0);
+    for (alarms = 0; alarms < 10; writes++) failures += write(file, "x", 1) != 1;
+    for (alarms = 0; alarms < 10; ) failures += fsync(file) != 0;
+    for (alarms = 0; alarms < 10; ) failures += fdatasync(file) != 0;
+    for (alarms = 0; alarms < 10; ) failures += msync(mapped, 4096, MS_SYNC) != 0;
+    setitimer(ITIMER_REAL, &(struct itimerval) {0}, 0);
+    printf("%d failures, %ld repeated writes\n", failures, lseek(file, 0, SEEK_END) - writes);
+    munmap(mapped, 4096); close(file); unlink("log");
+}
+
 int main(void) {
     struct stat s;
     SHOW(mkdir("folder", 0750)); SHOW(mkdir("folder", 0750)); SHOW(chdir("folder"));
@@ -38,5 +66,6 @@ int main(void) {
     SHOW(unlink("three")); SHOW(unlink("four")); SHOW(chdir("..")); SHOW(rmdir("folder")); SHOW(statfs("/none", (void *) data));
     umask(077); f = open("masked", O_CREAT, 0666); fstat(f, &s); printf("%o\n", s.st_mode); unlink("masked");
     FILE *t = tmpfile(); fprintf(t, "%d", 42); rewind(t); int n; fscanf(t, "%d", &n); printf("%d\n", n);
+    sync_descriptors(); sync_during_signals(0); sync_during_signals(SA_RESTART);
     return 0;
 }

@@ -94,6 +94,11 @@ int main(void) {
   printf("requeue with another value: %ld\n", futex(&word, FUTEX_CMP_REQUEUE_PRIVATE, 0, (void *) 10, &elsewhere, 1));
   printf("requeue: %ld\n", futex(&word, FUTEX_CMP_REQUEUE_PRIVATE, 1, (void *) 10, &elsewhere, 0));
   printf("wake where they were: %ld\n", futex(&word, FUTEX_WAKE_PRIVATE, 10, 0, 0, 0));
+  int wakes[] = {FUTEX_WAKE, FUTEX_WAKE_BITSET, FUTEX_REQUEUE, FUTEX_CMP_REQUEUE, FUTEX_WAKE_OP};
+  for (int i = 0; i < 5; i++) {
+    printf("operation %d with a clock: %ld\n", wakes[i], futex(&word, wakes[i] | FUTEX_CLOCK_REALTIME, 1, 0, &elsewhere, 1));
+    printf("with a misaligned uaddr2: %ld\n", futex(&word, wakes[i], 1, 0, (uint32_t *) ((char *) &elsewhere + 1), 1));
+  }
   elsewhere = 5; // add 3 there, and wake there if it was greater than 4
   printf("change and wake: %ld\n", futex(&word, FUTEX_WAKE_OP_PRIVATE, 1, (void *) 10, &elsewhere, FUTEX_OP(FUTEX_OP_ADD, 3, FUTEX_OP_CMP_GT, 4)));
   printf("changed: %u\n", elsewhere);

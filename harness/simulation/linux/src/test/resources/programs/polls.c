@@ -85,6 +85,27 @@ static void signals(void) { // A signal ends a wait, also one that only the wait
     sigset_t now; pthread_sigmask(SIG_BLOCK, 0, &now); printf("still held back: %d\n", sigismember(&now, SIGUSR1));
 }
 
+static void temporary_masks(void) { // A signal that only the wait blocks is delivered after it.
+    pthread_t self = pthread_self(), t; sigset_t mine, none; struct timespec limit = {0, 100000000};
+    int e = epoll_create1(0); struct epoll_event event;
+    sigemptyset(&none); sigemptyset(&mine); sigaddset(&mine, SIGUSR1);
+    caught = 0; raise(SIGUSR1);
+    SHOW(epoll_pwait(e, &event, 1, 0, &none)); printf("caught %d\n", caught);
+    pthread_sigmask(SIG_UNBLOCK, &mine, 0); printf("caught %d\n", caught);
+    caught = 0; begin(&t, &self); SHOW(epoll_pwait(e, &event, 1, 100, &mine)); end(t); printf("caught %d\n", caught);
+    caught = 0; begin(&t, &self); SHOW(ppoll(0, 0, &limit, &mine)); end(t); printf("caught %d\n", caught);
+    caught = 0; begin(&t, &self); SHOW(pselect(0, 0, 0, 0, &limit, &mine)); end(t); printf("caught %d\n", caught);
+}
+
+static void *write_later(void *unused) { settle(); write(p[1], "x", 1); return 0; }
+
+static void wait_for_normal_data(void) {
+    pthread_t t; struct pollfd f = {p[0], POLLRDNORM, 0};
+    pthread_create(&t, 0, write_later, 0);
+    SHOW(poll(&f, 1, -1));
+    pthread_join(t, 0);
+}
+
 static void invalid_timeouts(void) {
     int e = epoll_create1(0); struct epoll_event event;
     struct timespec invalid[] = {{-1, 0}, {0, -1}, {0, 1000000000}};
@@ -95,4 +116,4 @@ static void invalid_timeouts(void) {
     }
 }
 
-int main(void) { pipe(p); pipe(q); polls(); selects(); signals(); invalid_timeouts(); return 0; }
+int main(void) { pipe(p); pipe(q); polls(); selects(); signals(); temporary_masks(); wait_for_normal_data(); invalid_timeouts(); return 0; }

@@ -103,6 +103,18 @@ class DiskIT {
   }
 
   @Test
+  void onAFailingDiskOnlySyncReportsNoError() throws Exception {
+    Files.writeString(data.resolve("file"), "old");
+    DiskState failing = new DiskState(Duration.ZERO, false, true, false);
+
+    assertThat(simulate(ConformanceIT.compile(programs, "failing"), false, failing).lines())
+        .containsExactly(
+            "fsync(file): Input/output error",
+            "syncfs(file): Input/output error",
+            "syscall(SYS_sync): 0");
+  }
+
+  @Test
   void directIoZeroRangeAndMsyncMatchExt4() throws Exception {
     assumeTrue(Files.getFileStore(programs).type().equals("ext4"), "the test needs ext4");
     Path program = ConformanceIT.compile(programs, "ext4");

@@ -59,10 +59,14 @@ public abstract class Descriptor {
    * revents} in poll(2).
    */
   public final int ready(int events) {
-    int ready = ready();
-    int normal =
-        ((ready & POLLIN) == 0 ? 0 : POLLRDNORM) | ((ready & POLLOUT) == 0 ? 0 : POLLWRNORM);
-    return (ready | normal) & (events | ALWAYS_REPORTED);
+    return withSynonyms(ready()) & (events | ALWAYS_REPORTED);
+  }
+
+  /** Adds POLLRDNORM to POLLIN, and POLLWRNORM to POLLOUT. */
+  private static int withSynonyms(int ready) {
+    return ready
+        | ((ready & POLLIN) == 0 ? 0 : POLLRDNORM)
+        | ((ready & POLLOUT) == 0 ? 0 : POLLWRNORM);
   }
 
   public final void watch(Watcher watcher) {
@@ -89,7 +93,7 @@ public abstract class Descriptor {
 
   /** Notifies all watchers that the events in {@code ready} are ready. */
   public final void notifyWatchers(int ready) {
-    List.copyOf(watchers).forEach(watcher -> watcher.changed(ready));
+    List.copyOf(watchers).forEach(watcher -> watcher.changed(withSynonyms(ready)));
   }
 
   /**

@@ -1,11 +1,14 @@
 package dev.faultline.harness.simulation.kernel;
 
 import static dev.faultline.harness.simulation.kernel.Poll.EPOLLET;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLLEXCLUSIVE;
 import static dev.faultline.harness.simulation.kernel.Poll.EPOLLONESHOT;
+import static dev.faultline.harness.simulation.kernel.Poll.EPOLLWAKEUP;
 import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_ADD;
 import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_DEL;
 import static dev.faultline.harness.simulation.kernel.Poll.EPOLL_CTL_MOD;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
+import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,6 +38,10 @@ public class Epoll extends Descriptor {
    * descriptor numbers.
    */
   private record Watched(int number, Descriptor file) {}
+
+  /** The only flags that an entry with EPOLLEXCLUSIVE may have. */
+  private static final int EXCLUSIVE_FLAGS =
+      EPOLLEXCLUSIVE | POLLIN | POLLOUT | ALWAYS_REPORTED | EPOLLWAKEUP | EPOLLET;
 
   private final Map<Watched, Interest> interests = new LinkedHashMap<>();
 
@@ -99,6 +106,13 @@ public class Epoll extends Descriptor {
     Interest present = interests.get(on);
     switch (operation) {
       case EPOLL_CTL_ADD -> {
+        if ((events & EPOLLEXCLUSIVE) != 0
+            && (file instanceof Epoll || (events & ~EXCLUSIVE_FLAGS) != 0)) {
+          return -Errno.EINVAL;
+        }
+        if (isReachableFrom(file)) {
+          return -Errno.ELOOP;
+        }
         if (present != null) {
           return -Errno.EEXIST;
         }
@@ -114,6 +128,9 @@ public class Epoll extends Descriptor {
         return 0;
       }
       case EPOLL_CTL_MOD -> {
+        if (((events | (present == null ? 0 : present.events)) & EPOLLEXCLUSIVE) != 0) {
+          return -Errno.EINVAL;
+        }
         if (present == null) {
           return -Errno.ENOENT;
         }
@@ -125,8 +142,15 @@ public class Epoll extends Descriptor {
     present.events = events;
     present.data = data;
     present.isSpent = false;
-    present.changed(file.ready());
+    present.changed(file.ready(events));
     return 0;
+  }
+
+  /** Returns whether {@code file} is this instance, or watches it directly or indirectly. */
+  private boolean isReachableFrom(Descriptor file) {
+    return file instanceof Epoll other
+        && (equals(other)
+            || other.interests.keySet().stream().anyMatch(each -> isReachableFrom(each.file)));
   }
 
   @Override

@@ -25,6 +25,12 @@ public final class Poll {
   public static final int EPOLL_CTL_DEL = 2;
   public static final int EPOLL_CTL_MOD = 3;
 
+  /** Allows an event to wake only one of the epoll instances that watch a descriptor. */
+  public static final int EPOLLEXCLUSIVE = 1 << 28;
+
+  /** Keeps the system from suspending while an event is pending. */
+  public static final int EPOLLWAKEUP = 1 << 29;
+
   /** Reports a descriptor once, then disables it until EPOLL_CTL_MOD rearms it. */
   public static final int EPOLLONESHOT = 1 << 30;
 

@@ -7,6 +7,7 @@ public final class Stat {
   public static final int S_IFMT = 0170000;
   public static final int S_IFSOCK = 0140000;
   public static final int S_IFREG = 0100000;
+  public static final int S_IFBLK = 060000;
   public static final int S_IFDIR = 040000;
   public static final int S_IFCHR = 020000;
   public static final int S_IFIFO = 010000;

@@ -10,6 +10,10 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
 import static dev.faultline.harness.linux.abi.Fcntl.O_DSYNC;
 import static dev.faultline.harness.linux.abi.Mman.MS_ASYNC;
 import static dev.faultline.harness.linux.abi.Mman.MS_SYNC;
+import static dev.faultline.harness.linux.abi.Stat.S_IFBLK;
+import static dev.faultline.harness.linux.abi.Stat.S_IFDIR;
+import static dev.faultline.harness.linux.abi.Stat.S_IFMT;
+import static dev.faultline.harness.linux.abi.Stat.S_IFREG;
 import static dev.faultline.harness.linux.abi.SystemCall.*;
 import static dev.faultline.harness.linux.abi.Uio.SIZEOF_IOVEC;
 import static dev.faultline.harness.simulation.kernel.Errno.ENOSPC;
@@ -22,6 +26,7 @@ import dev.faultline.harness.linux.fs.TrackedCalls;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.MappingMonitor;
+import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -68,7 +73,8 @@ final class DiskCalls implements SyscallHandler {
       }
       return switch (call.syscall()) {
         case FSYNC, FDATASYNC -> fsync(call);
-        case SYNC, SYNCFS -> beginSync(call, disk(call).model().beginSyncAll(), 0);
+        case SYNC -> syncAll(call);
+        case SYNCFS -> syncfs(call);
         case SYNC_FILE_RANGE -> 0; // It guarantees no durability; see sync_file_range(2).
         case MSYNC -> msync(call);
         case FALLOCATE -> fallocate(call);
@@ -105,8 +111,26 @@ final class DiskCalls implements SyscallHandler {
 
   /** Implements fsync(2) and fdatasync(2), which behave alike here. */
   private long fsync(Call call) throws IOException {
+    if (!FdInfo.isOpenForIo(call, call.argument(0))) {
+      return -Errno.EBADF;
+    }
     Path file = FdInfo.link(call, call.argument(0));
-    return Files.exists(file) ? beginSync(call, disk(call).syncOfFile(file), 0) : -Errno.EBADF;
+    return switch ((int) Files.getAttribute(file, "unix:mode") & S_IFMT) {
+      case S_IFREG, S_IFDIR, S_IFBLK -> beginSync(call, disk(call).syncOfFile(file), 0);
+      default -> -Errno.EINVAL;
+    };
+  }
+
+  /** Implements syncfs(2). All real files count as one file system. */
+  private long syncfs(Call call) throws IOException {
+    if (OpenDescriptor.of(call) != null) {
+      return 0; // The file system of a pipe or a socket has nothing to sync.
+    }
+    return FdInfo.isOpenForIo(call, call.argument(0)) ? syncAll(call) : -Errno.EBADF;
+  }
+
+  private long syncAll(Call call) throws IOException {
+    return beginSync(call, disk(call).model().beginSyncAll(), 0);
   }
 
   /**
@@ -127,11 +151,15 @@ final class DiskCalls implements SyscallHandler {
         : result;
   }
 
-  /** Blocks the call until {@code sync} finishes. The call then returns {@code result}, or EIO. */
+  /**
+   * Blocks the call until {@code sync} finishes. The call then returns {@code result}, or EIO. As
+   * on Linux, a signal handler runs only afterwards.
+   */
   private long beginSync(Call call, CrashModel.Sync sync, long result) throws IOException {
     PendingSync pending =
         new PendingSync(sync, scheduler.nowNanos() + disk(call).beginSyncNanos(), result);
     call.saveState(pending);
+    call.setUninterruptible();
     return awaitSync(call, pending);
   }
 
@@ -143,7 +171,8 @@ final class DiskCalls implements SyscallHandler {
     LinuxDisk disk = disk(call);
     long due = pending.dueNanos + disk.faults().syncDelay().toNanos();
     if (due <= scheduler.nowNanos()) {
-      return disk.finishSync(pending.sync) ? pending.result : -Errno.EIO;
+      // sync(2) does not report errors.
+      return disk.finishSync(pending.sync) || call.syscall() == SYNC ? pending.result : -Errno.EIO;
     }
     Runnable wake = call::wake;
     Scheduler.Timer timer = scheduler.at(due, wake);

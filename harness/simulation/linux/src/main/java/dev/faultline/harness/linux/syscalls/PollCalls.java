@@ -17,6 +17,7 @@ import static dev.faultline.harness.simulation.kernel.Poll.SIZEOF_POLLFD;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.task.Call;
+import dev.faultline.harness.linux.task.FdInfo;
 import dev.faultline.harness.linux.task.OpenDescriptor;
 import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.trace.BadAddressException;
@@ -98,22 +99,6 @@ final class PollCalls implements SyscallHandler {
     return address == 0 ? -1 : TimeStructs.readTimespec(call, address);
   }
 
-  /** Returns the address of the signal mask that applies while the call blocks, or 0 for none. */
-  private static long sigmaskAddress(Call call) throws BadAddressException {
-    return switch (call.syscall()) {
-      case PPOLL -> call.argument(3);
-      case EPOLL_PWAIT, EPOLL_PWAIT2 -> call.argument(4);
-      case PSELECT6 -> call.argument(5) == 0 ? 0 : Structs.readLong(call, call.argument(5));
-      default -> 0;
-    };
-  }
-
-  /** Delivers a pending signal that the call's own mask unblocks. Returns whether there was one. */
-  private static boolean isInterrupted(Call call) throws BadAddressException {
-    long maskAddress = sigmaskAddress(call);
-    return maskAddress != 0 && call.deliverUnmaskedSignal(Structs.readLong(call, maskAddress));
-  }
-
   /**
    * For a call that found nothing ready, returns true if it has timed out or must not block.
    * Otherwise arms the timeout, unless that is negative, and returns false.
@@ -156,7 +141,7 @@ final class PollCalls implements SyscallHandler {
       return -Errno.EBADF;
     }
     if (target == null) {
-      return fd < 0 || fd >= FdTable.FIRST_EMULATED ? -Errno.EBADF : -Errno.EPERM;
+      return FdInfo.isOpenForIo(call, fd) ? -Errno.EPERM : -Errno.EBADF;
     }
     if (!(file.descriptor() instanceof Epoll epoll) || epoll.equals(target.descriptor())) {
       return -Errno.EINVAL;
@@ -182,7 +167,8 @@ final class PollCalls implements SyscallHandler {
     }
     call.process().setLastEpoll((int) call.argument(0), epoll);
     int count = copyEvents(call, epoll, Math.min(maxEvents, MAX_EVENTS));
-    if (count == 0 && isInterrupted(call)) {
+    // Unlike ppoll(2), it does not check for signals if it must not block.
+    if (count == 0 && timeoutNanos != 0 && call.deliverUnmaskedSignal()) {
       return -Errno.EINTR;
     }
     return count == 0 && !expireOrArmTimeout(call, timeoutNanos)
@@ -226,7 +212,7 @@ final class PollCalls implements SyscallHandler {
       pollfds.putShort(SIZEOF_POLLFD * i + POLLFD_REVENTS, (short) ready);
       found += ready == 0 ? 0 : 1;
     }
-    if (found == 0 && isInterrupted(call)) {
+    if (found == 0 && call.deliverUnmaskedSignal()) {
       return -Errno.EINTR;
     }
     if (found == 0 && !expireOrArmTimeout(call, timeoutNanos)) {
@@ -296,7 +282,7 @@ final class PollCalls implements SyscallHandler {
         }
       }
     }
-    if (sum == 0 && isInterrupted(call)) {
+    if (sum == 0 && call.deliverUnmaskedSignal()) {
       return -Errno.EINTR;
     }
     if (sum == 0 && !expireOrArmTimeout(call, timeoutNanos)) {

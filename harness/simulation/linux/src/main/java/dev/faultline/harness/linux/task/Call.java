@@ -1,6 +1,7 @@
 package dev.faultline.harness.linux.task;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.StoppedThread;
 import org.jspecify.annotations.Nullable;
 
@@ -74,13 +75,18 @@ public interface Call extends StoppedThread {
   void setPartialResult(long partial);
 
   /**
-   * Delivers a pending signal that the thread normally blocks but a temporary mask allows, as in
-   * ppoll(2).
+   * Lets only a fatal signal end the call's wait. Other signals stay pending until the call
+   * returns.
+   */
+  void setUninterruptible();
+
+  /**
+   * Delivers a pending signal that the thread normally blocks but the call's temporary mask allows,
+   * as in ppoll(2).
    *
-   * @param mask the signals that stay blocked, one bit each
    * @return whether there was such a signal, in which case the call must fail with EINTR
    */
-  boolean deliverUnmaskedSignal(long mask);
+  boolean deliverUnmaskedSignal() throws BadAddressException;
 
   /** Sends a kernel-generated signal, such as SIGPIPE, to the calling thread. */
   void raise(int number);

@@ -1,7 +1,11 @@
 package dev.faultline.harness.linux.task;
 
+import static dev.faultline.harness.linux.abi.Fcntl.O_PATH;
+
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -24,6 +28,17 @@ public record FdInfo(long position, int flags) {
       }
     }
     return new FdInfo(position, flags);
+  }
+
+  /** Returns whether {@code fd} is a real descriptor that is open, and not just with O_PATH. */
+  public static boolean isOpenForIo(Call call, long fd) {
+    try {
+      return !of(call.process(), fd).has(O_PATH);
+    } catch (NoSuchFileException _) {
+      return false;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Returns the host path {@code /proc/PID/name} of a process. */

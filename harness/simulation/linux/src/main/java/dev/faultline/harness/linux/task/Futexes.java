@@ -85,10 +85,17 @@ final class Futexes implements SyscallHandler {
     int operation = (int) call.argument(1);
     FutexWord word = word(call, 0);
     int maxWoken = (int) call.argument(2);
-    if ((call.argument(0) & 3) != 0) {
+    int command = operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME);
+    boolean usesUaddr2 =
+        command == FUTEX_REQUEUE || command == FUTEX_CMP_REQUEUE || command == FUTEX_WAKE_OP;
+    boolean wakes = usesUaddr2 || command == FUTEX_WAKE || command == FUTEX_WAKE_BITSET;
+    if (wakes && (operation & FUTEX_CLOCK_REALTIME) != 0) {
+      return -Errno.ENOSYS;
+    }
+    if ((call.argument(0) & 3) != 0 || (usesUaddr2 && (call.argument(4) & 3) != 0)) {
       return -Errno.EINVAL;
     }
-    return switch (operation & ~(FUTEX_PRIVATE_FLAG | FUTEX_CLOCK_REALTIME)) {
+    return switch (command) {
       case FUTEX_WAIT -> futexWait(call, word, FUTEX_BITSET_MATCH_ANY, operation);
       case FUTEX_WAIT_BITSET -> futexWait(call, word, (int) call.argument(5), operation);
       case FUTEX_WAKE -> futexWake(word, maxWoken, FUTEX_BITSET_MATCH_ANY);

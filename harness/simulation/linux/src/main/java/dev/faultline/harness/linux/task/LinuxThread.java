@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +62,7 @@ public final class LinuxThread implements Call {
   private boolean hasBlocked;
   private boolean isReady;
   private boolean isTimedOut;
+  private boolean isUninterruptible;
   private Scheduler.@Nullable Timer deadline;
   private @Nullable Object savedState;
 
@@ -307,6 +309,7 @@ public final class LinuxThread implements Call {
     hasBlocked = false;
     signal = 0;
     isTimedOut = false;
+    isUninterruptible = false;
     isBackingOff = false;
     polls = 0;
     savedState = null;
@@ -481,8 +484,18 @@ public final class LinuxThread implements Call {
   }
 
   @Override
-  public boolean deliverUnmaskedSignal(long mask) {
-    return Signals.deliverUnmasked(this, mask);
+  public void setUninterruptible() {
+    isUninterruptible = true;
+  }
+
+  boolean isUninterruptible() {
+    return isUninterruptible;
+  }
+
+  @Override
+  public boolean deliverUnmaskedSignal() throws BadAddressException {
+    OptionalLong mask = Signals.temporaryMask(this);
+    return mask.isPresent() && Signals.deliverUnmasked(this, mask.getAsLong());
   }
 
   @Override

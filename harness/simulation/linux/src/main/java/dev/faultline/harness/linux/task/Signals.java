@@ -5,7 +5,10 @@ import static dev.faultline.harness.linux.abi.Signal.SA_HANDLER;
 import static dev.faultline.harness.linux.abi.Signal.SA_RESTART;
 import static dev.faultline.harness.linux.abi.Signal.SIGCHLD;
 import static dev.faultline.harness.linux.abi.Signal.SIGCONT;
+import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
+import static dev.faultline.harness.linux.abi.Signal.SIGTSTP;
+import static dev.faultline.harness.linux.abi.Signal.SIGTTOU;
 import static dev.faultline.harness.linux.abi.Signal.SIGURG;
 import static dev.faultline.harness.linux.abi.Signal.SIGWINCH;
 import static dev.faultline.harness.linux.abi.Signal.SIG_DFL;
@@ -16,6 +19,7 @@ import static dev.faultline.harness.linux.abi.Signal.SIZEOF_SIGINFO;
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.CLibrary;
+import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
@@ -23,6 +27,7 @@ import java.nio.ByteOrder;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -113,7 +118,7 @@ public final class Signals {
     for (LinuxThread each : threads) {
       if (each.isInCall() && each.isReady()) {
         each.noteSignal(signal); // Its retry comes first, and may complete the call.
-        if (!isMasked(each, signal)) {
+        if (!isMasked(each, signal) && !isMaskedByCall(each, signal)) {
           return;
         }
       } else if (each.isBlocked() && interrupt(each, signal)) {
@@ -210,17 +215,49 @@ public final class Signals {
     return (thread.tracee.blockedSignals() >>> (signal - 1) & 1) != 0;
   }
 
+  /** Returns the signal mask that replaces the thread's own during a call such as ppoll(2). */
+  static OptionalLong temporaryMask(Call call) throws BadAddressException {
+    long address =
+        switch (call.syscall()) {
+          case PPOLL -> call.argument(3);
+          case EPOLL_PWAIT, EPOLL_PWAIT2 -> call.argument(4);
+          case PSELECT6 -> call.argument(5) == 0 ? 0 : Structs.readLong(call, call.argument(5));
+          default -> 0;
+        };
+    return address == 0 ? OptionalLong.empty() : OptionalLong.of(Structs.readLong(call, address));
+  }
+
+  /** Returns whether the temporary mask of the thread's call blocks {@code signal}. */
+  private static boolean isMaskedByCall(LinuxThread thread, int signal) {
+    if (signal == SIGKILL || !thread.isKnown()) {
+      return false;
+    }
+    try {
+      return (temporaryMask(thread).orElse(0) >>> (signal - 1) & 1) != 0;
+    } catch (BadAddressException _) {
+      return false; // An unreadable mask blocks nothing.
+    }
+  }
+
+  /** Returns whether a signal that is not ignored terminates the process. */
+  private static boolean isFatal(ByteBuffer action, int signal) {
+    return action.getLong(SA_HANDLER) == SIG_DFL && (signal < SIGTSTP || signal > SIGTTOU);
+  }
+
   /**
    * Interrupts a blocked call, which returns its partial result, restarts, or fails with EINTR.
-   * Returns false if the thread blocks or ignores the signal.
+   * Returns false if the thread blocks or ignores the signal, or if the call is uninterruptible.
    */
   boolean interrupt(LinuxThread thread, int signal) {
     if (isMasked(thread, signal)) {
       thread.wake(); // It may be waiting for this signal, as in sigtimedwait(2).
       return false;
     }
+    if (isMaskedByCall(thread, signal)) {
+      return false;
+    }
     ByteBuffer action = sigaction(thread, signal);
-    if (isIgnored(action, signal)) {
+    if (isIgnored(action, signal) || (thread.isUninterruptible() && !isFatal(action, signal))) {
       return false;
     }
     boolean restarts = (action.getLong(SA_FLAGS) & SA_RESTART) != 0;
