@@ -22,7 +22,7 @@ import java.util.Map;
 public class Epoll extends Descriptor {
 
   /** Receives the ready events, like the output array of epoll_wait(2). */
-  public interface Listing {
+  public interface EventSink {
 
     /**
      * Receives the events of one ready descriptor.
@@ -64,7 +64,8 @@ public class Epoll extends Descriptor {
     /** Whether this EPOLLONESHOT entry has fired and is now disabled. */
     private boolean isSpent;
 
-    private boolean hasNews;
+    /** Whether an event has occurred since the last report, which EPOLLET requires. */
+    private boolean hasPendingEdge;
 
     Interest(Watched on) {
       this.on = on;
@@ -72,14 +73,14 @@ public class Epoll extends Descriptor {
     }
 
     int ready() {
-      boolean isQuiet = isSpent || ((events & EPOLLET) != 0 && !hasNews);
-      return isQuiet || on.file.isClosed() ? 0 : on.file.ready(events);
+      boolean isSuppressed = isSpent || ((events & EPOLLET) != 0 && !hasPendingEdge);
+      return isSuppressed || on.file.isClosed() ? 0 : on.file.ready(events);
     }
 
     @Override
     public void changed(int ready) {
       isQuiet = false;
-      hasNews |= (ready & (events | ALWAYS_REPORTED)) != 0;
+      hasPendingEdge |= (ready & (events | ALWAYS_REPORTED)) != 0;
       if (on.file.isClosed()) {
         interests.remove(on);
       } else if (ready() != 0) {
@@ -88,7 +89,7 @@ public class Epoll extends Descriptor {
     }
 
     void markReported() {
-      hasNews = false;
+      hasPendingEdge = false;
       isSpent = (events & EPOLLONESHOT) != 0;
     }
   }
@@ -168,24 +169,25 @@ public class Epoll extends Descriptor {
   }
 
   /**
-   * Reports up to {@code most} ready descriptors to {@code listing}, and returns their number. This
-   * is epoll_wait(2) with a timeout of zero.
+   * Reports up to {@code maxEvents} ready descriptors to {@code sink}, and returns their number.
+   * This is epoll_wait(2) with a timeout of zero.
    */
-  public final int list(int most, Listing listing) {
+  public final int collectEvents(int maxEvents, EventSink sink) {
     if (isQuiet) {
       return 0;
     }
     List<Interest> reported = new ArrayList<>();
     for (Interest interest : interests.values()) {
       int ready = interest.ready();
-      if (ready != 0 && reported.size() < most) {
-        listing.add(interest.on.number, interest.data, ready);
+      if (ready != 0 && reported.size() < maxEvents) {
+        sink.add(interest.on.number, interest.data, ready);
         interest.markReported();
         reported.add(interest);
       }
     }
     isQuiet = reported.isEmpty();
-    if (reported.size() == most) { // More may be ready: rotate so that they come first next time.
+    if (reported.size()
+        == maxEvents) { // More may be ready: rotate so that they come first next time.
       reported.forEach(interest -> {
         interests.remove(interest.on);
         interests.put(interest.on, interest);

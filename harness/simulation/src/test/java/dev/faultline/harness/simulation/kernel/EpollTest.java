@@ -11,18 +11,18 @@ import org.junit.jupiter.api.Test;
 class EpollTest {
 
   private static final int ADD = 1;
-  private static final int CHANGE = 3;
-  private static final int ONCE = 1 << 30;
-  private static final int NEWS = 1 << 31;
+  private static final int MOD = 3;
+  private static final int EPOLLONESHOT = 1 << 30;
+  private static final int EPOLLET = 1 << 31;
 
   private static final Owner OWNER = () -> "n1";
 
   private final Epoll epoll = new Epoll(OWNER);
   private final EventFd counter = new EventFd(OWNER, 0, false);
 
-  private List<Long> reported(int most) {
+  private List<Long> reported(int maxEvents) {
     List<Long> reported = new ArrayList<>();
-    epoll.list(most, (_, data, ready) -> reported.add(data));
+    epoll.collectEvents(maxEvents, (_, data, ready) -> reported.add(data));
     return reported;
   }
 
@@ -40,23 +40,23 @@ class EpollTest {
   @Test
   void newsAreToldOfOnce() {
     counter.set();
-    epoll.control(ADD, 1, counter, POLLIN | NEWS, 7);
+    epoll.control(ADD, 1, counter, POLLIN | EPOLLET, 7);
     assertThat(reported(9)).containsExactly(7L);
     assertThat(reported(9)).isEmpty();
     counter.set();
     assertThat(reported(9)).as("there is more of it").containsExactly(7L);
-    epoll.control(CHANGE, 1, counter, POLLIN | NEWS, 8);
+    epoll.control(MOD, 1, counter, POLLIN | EPOLLET, 8);
     assertThat(reported(9)).as("it is asked for anew").containsExactly(8L);
   }
 
   @Test
   void oneThatIsToldOfOnceIsQuietUntilItIsChanged() {
-    epoll.control(ADD, 1, counter, POLLIN | ONCE, 7);
+    epoll.control(ADD, 1, counter, POLLIN | EPOLLONESHOT, 7);
     counter.set();
     assertThat(reported(9)).containsExactly(7L);
     counter.set();
     assertThat(reported(9)).isEmpty();
-    epoll.control(CHANGE, 1, counter, POLLIN | ONCE, 7);
+    epoll.control(MOD, 1, counter, POLLIN | EPOLLONESHOT, 7);
     assertThat(reported(9)).containsExactly(7L);
   }
 

@@ -578,7 +578,9 @@ final class JavaKernel implements Kernel {
   @Override
   public int select(int selector, long address, int most, int timeoutMillis) throws IOException {
     JavaSelector choice = (JavaSelector) files.get(selector);
-    return JavaWaits.await(choice, POLLIN, timeoutMillis) == 0 ? 0 : choice.list(address, most);
+    return JavaWaits.await(choice, POLLIN, timeoutMillis) == 0
+        ? 0
+        : choice.copyEvents(address, most);
   }
 
   @Override

@@ -20,14 +20,14 @@ final class JavaSelector extends Epoll {
   }
 
   /**
-   * Writes up to {@code most} ready events to the {@code epoll_event} array at {@code address}, and
-   * returns their number.
+   * Writes up to {@code maxEvents} ready events to the {@code epoll_event} array at {@code
+   * address}, and returns their number.
    */
-  int list(long address, int most) {
+  int copyEvents(long address, int maxEvents) {
     memory = address;
     int[] count = {0};
-    return list(
-        most,
+    return collectEvents(
+        maxEvents,
         (unused, data, ready) -> {
           long event = Jdk.event(address, count[0]++);
           put(event, ready);

@@ -45,9 +45,9 @@ import java.util.Set;
 /**
  * Handles fsync(2) and the other calls that make real files durable, and observes writes to them.
  *
- * <p>Syncs never reach the host's disk. They block for a latency that {@link LinuxDisk} chooses,
- * and can fail with EIO. Each write is reported to the {@link CrashModel} before the kernel
- * performs it.
+ * <p>Syncs are emulated: they block for a latency that {@link LinuxDisk} chooses, and can fail with
+ * EIO. Only an msync(2) that covers no tracked mapping is left to the kernel, which may then sync
+ * the host's disk. Each write is reported to the {@link CrashModel} before the kernel performs it.
  */
 final class DiskCalls implements SyscallHandler {
 
@@ -135,7 +135,7 @@ final class DiskCalls implements SyscallHandler {
 
   /**
    * Implements msync(2) with MS_SYNC, which syncs only the given range. Without that flag the call
-   * does not stop, and syncs nothing, as on Linux.
+   * causes no ptrace stop. It then syncs nothing, as on Linux.
    */
   private long msync(Call call) throws IOException {
     long flags = call.argument(2);

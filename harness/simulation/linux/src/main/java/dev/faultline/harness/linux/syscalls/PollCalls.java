@@ -35,6 +35,9 @@ import java.util.function.LongSupplier;
 /**
  * Handles epoll(7), poll(2) and select(2). The epoll instance itself, with its interest list and
  * the EPOLLET and EPOLLONESHOT modes, is an {@link Epoll}.
+ *
+ * <p>Some calls of Go programs never get here: {@code go_epoll} in {@code page.s} returns 0 for an
+ * epoll_pwait(2) with a zero timeout on an instance that has no ready events.
  */
 final class PollCalls implements SyscallHandler {
 
@@ -42,7 +45,7 @@ final class PollCalls implements SyscallHandler {
    * Added to the timeout of epoll_wait(2) and epoll_pwait(2). Programs round their timeout down to
    * milliseconds, and would otherwise poll again for the remainder.
    */
-  private static final long TIMER_SLACK_NANOS = 900_000;
+  private static final long EPOLL_TIMEOUT_PADDING_NANOS = 900_000;
 
   private static final int MAX_EVENTS = 1 << 16;
   private static final int MAX_SELECT_FDS = 1 << 16;
@@ -68,7 +71,8 @@ final class PollCalls implements SyscallHandler {
       case EPOLL_CTL -> epollCtl(call);
       case EPOLL_WAIT, EPOLL_PWAIT -> {
         long timeoutNanos = millisTimeout((int) call.argument(3));
-        yield epollWait(call, timeoutNanos <= 0 ? timeoutNanos : timeoutNanos + TIMER_SLACK_NANOS);
+        yield epollWait(
+            call, timeoutNanos <= 0 ? timeoutNanos : timeoutNanos + EPOLL_TIMEOUT_PADDING_NANOS);
       }
       case EPOLL_PWAIT2 ->
           isInvalidTimespec(call, call.argument(3))
@@ -183,7 +187,7 @@ final class PollCalls implements SyscallHandler {
     byte[] bytes = new byte[SIZEOF_EPOLL_EVENT * maxEvents];
     ByteBuffer events = Structs.of(bytes);
     int count =
-        epoll.list(
+        epoll.collectEvents(
             maxEvents,
             (fd, data, ready) -> {
               events.putInt(ready).putLong(data);

@@ -47,6 +47,9 @@ import java.util.function.LongSupplier;
  * <p>The arguments are {@code (uaddr, futex_op, val, timeout or val2, uaddr2, val3)}.
  * Priority-inheritance operations such as FUTEX_LOCK_PI fail with ENOSYS, as on a kernel built
  * without them.
+ *
+ * <p>A Go program's FUTEX_WAKE_PRIVATE usually makes no system call: {@code go_futex} in {@code
+ * page.s} queues it and returns 1, and {@link #wake} applies it at the thread's next ptrace stop.
  */
 final class Futexes implements SyscallHandler {
 
@@ -54,7 +57,7 @@ final class Futexes implements SyscallHandler {
    * How much a timeout of Go's idle sysmon thread may be extended. See {@link
    * LinuxThread#withSlack}.
    */
-  private static final long TIMER_SLACK_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long SYSMON_SLACK_NANOS = Duration.ofMillis(50).toNanos();
 
   private static final class Waiter {
 
@@ -164,7 +167,7 @@ final class Futexes implements SyscallHandler {
             isAbsolute
                 ? clock.deadlineAt(CLOCK_MONOTONIC, nanos, time)
                 : clock.deadlineAfter(nanos, time);
-        call.setDeadline(((LinuxThread) call).withSlack(end, TIMER_SLACK_NANOS));
+        call.setDeadline(((LinuxThread) call).withSlack(end, SYSMON_SLACK_NANOS));
       }
     } else if (readWord(call, call.argument(0)) != (int) call.argument(2)) {
       return -Errno.EAGAIN;
