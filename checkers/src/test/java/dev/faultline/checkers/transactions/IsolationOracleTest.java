@@ -222,6 +222,19 @@ class IsolationOracleTest {
       return Set.copyOf(writes).size() < writes.size();
     }
 
+    /**
+     * Returns whether a failed transaction installed a value that another also wrote. The revision
+     * of a read then reveals which write it saw, which the oracle cannot take into account.
+     */
+    boolean hasRevisionOfFailedRetry() {
+      return workload == Workload.WR
+          && database.tellsRevisions()
+          && all.stream()
+              .filter(txn -> txn.outcome == EventType.FAIL)
+              .flatMap(txn -> txn.ops.stream())
+              .anyMatch(op -> op.write && op.revision > 0 && !ToldRevisions.isWrittenOnce(all, op));
+    }
+
     /** Returns whether the fast pass must find every violation of read uncommitted. */
     boolean isOrderKnown() {
       if (!isEveryValueWrittenOnce() || all.stream().anyMatch(this::mayBeAborted)) {
@@ -307,7 +320,9 @@ class IsolationOracleTest {
     Transactions transactions = trial.database().transactions(trial.all());
     Verdict verdict = verdict(transactions, TransactionOptions.of(trial.model()));
     Level level = trial.promise().level();
-    if (trial.isAmbiguous()
+    if (trial.hasRevisionOfFailedRetry()) {
+      tally.unknowable++;
+    } else if (trial.isAmbiguous()
         && level.compareTo(Level.READ_COMMITTED) > 0
         && level.compareTo(Level.CAUSAL) <= 0) {
       tally.unknowable++; // Visibility is defined only if each read identifies its write.

@@ -101,7 +101,7 @@ final class ToldRevisions {
     return database.tellsRevisions()
         && database.revisionOf(write.key, write.value) > 0
         && writer.outcome != EventType.FAIL
-        && isWrittenOnce(all, write)
+        && isWrittenOnce(all.stream().filter(txn -> txn.outcome != EventType.FAIL).toList(), write)
         && (writer.outcome == EventType.OK
             || all.stream()
                 .filter(txn -> txn.outcome == EventType.OK)
