@@ -72,7 +72,7 @@ public final class FindingEvidence {
     List<Integer> shown = shown(finding);
     List<String> aligned = ScreenText.align("  ", shown.stream().map(this::row).toList());
     List<String> lines = new ArrayList<>();
-    Set<FaultWindow> told = new LinkedHashSet<>();
+    Set<FaultWindow> described = new LinkedHashSet<>();
     Set<FaultWindow> others = new LinkedHashSet<>();
     for (int i = 0; i < shown.size(); i++) {
       String node = OperationText.finalNode(history, shown.get(i));
@@ -82,9 +82,9 @@ public final class FindingEvidence {
       }
       lines.addAll(
           ScreenText.withRemark(aligned.get(i), remarks(finding, shown.get(i), here), width));
-      told.addAll(here);
+      described.addAll(here);
     }
-    others.removeAll(told);
+    others.removeAll(described);
     int left = operations(finding) - shown.size();
     if (left > 0) {
       lines.add("  … and " + NumberText.count(left, "more operation") + ", " + elsewhere);
@@ -95,7 +95,7 @@ public final class FindingEvidence {
     LongSummaryStatistics times = times(finding);
     List<FaultWindow> between =
         faults.stream()
-            .filter(fault -> !told.contains(fault) && !others.contains(fault))
+            .filter(fault -> !described.contains(fault) && !others.contains(fault))
             .filter(
                 fault -> times.getMin() < fault.startNanos() && fault.startNanos() < times.getMax())
             .toList();

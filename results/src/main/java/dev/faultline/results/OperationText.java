@@ -63,23 +63,28 @@ public record OperationText(History history, int longest) {
   public String value(int invocation) {
     EventType type = outcome(invocation);
     Json asked = history.value(invocation);
-    Json told = type == EventType.OK ? history.value(history.counterpart(invocation)) : Json.NULL;
-    boolean isPlain = !(told instanceof Json.Array || told instanceof Json.Obj);
+    Json returned =
+        type == EventType.OK ? history.value(history.counterpart(invocation)) : Json.NULL;
+    boolean isPlain = !(returned instanceof Json.Array || returned instanceof Json.Obj);
     if (history.f(invocation).equals("cas")
-        && (isPlain || told.equals(asked))
+        && (isPlain || returned.equals(asked))
         && asked instanceof Json.Array(List<Json> pair)
         && pair.size() == 2) {
       return show(pair.getFirst()) + " → " + show(pair.getLast());
     }
     if (asked instanceof Json.Null) {
-      boolean nothingToTell = told instanceof Json.Null && ACTS.contains(history.f(invocation));
-      return type != EventType.OK || nothingToTell ? "" : show(told); // For a read, the value read.
+      boolean hasNoResult = returned instanceof Json.Null && ACTS.contains(history.f(invocation));
+      return type != EventType.OK || hasNoResult
+          ? ""
+          : show(returned); // For a read, the value read.
     }
-    if (told instanceof Json.Null || told.equals(asked) || (isPlain && isReply(invocation))) {
+    if (returned instanceof Json.Null
+        || returned.equals(asked)
+        || (isPlain && isReply(invocation))) {
       return show(asked);
     }
     // The result adds to the argument, such as the values that a transaction read.
-    return isPlain ? show(asked) + " → " + show(told) : show(told);
+    return isPlain ? show(asked) + " → " + show(returned) : show(returned);
   }
 
   /** Reports whether the result is a mere acknowledgment, such as the {@code OK} of Redis. */

@@ -21,7 +21,7 @@ public record Nearness(double left, double right, boolean maximize)
     implements Comparable<Nearness> {
 
   private static final Comparator<Nearness> ORDER =
-      Comparator.comparingDouble(told -> told.maximize ? told.gap() : -told.gap());
+      Comparator.comparingDouble(each -> each.maximize ? each.gap() : -each.gap());
 
   private double gap() {
     return left - right;
@@ -31,10 +31,11 @@ public record Nearness(double left, double right, boolean maximize)
    * Parses guidance written by an SDK, or the result of {@link #json}. Returns empty if it has
    * neither numbers nor conditions.
    */
-  static Optional<Nearness> of(Json told) {
-    boolean maximize = member(told, "maximize").equals(Json.of(true));
-    Json data = text(told, "guidance_type").isEmpty() ? told : member(told, "guidance_data");
-    if (text(told, "guidance_type").equalsIgnoreCase("boolean")
+  static Optional<Nearness> of(Json guidance) {
+    boolean maximize = member(guidance, "maximize").equals(Json.of(true));
+    Json data =
+        text(guidance, "guidance_type").isEmpty() ? guidance : member(guidance, "guidance_data");
+    if (text(guidance, "guidance_type").equalsIgnoreCase("boolean")
         && data instanceof Json.Obj(Map<String, Json> conditions)) {
       long held = conditions.values().stream().filter(Json.of(true)::equals).count();
       return Optional.of(new Nearness(held, maximize ? conditions.size() : 0, maximize));

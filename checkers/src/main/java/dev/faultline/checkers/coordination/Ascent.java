@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Ascent<N extends Comparable<N>> {
 
-  private record Told<N>(N height, int event) {}
+  private record Observation<N>(N height, int event) {}
 
   private final Witness witness;
   private final Finding.Kind fall;
@@ -24,9 +24,9 @@ final class Ascent<N extends Comparable<N>> {
   /**
    * For each process with a pending operation, the greatest value returned before its invocation.
    */
-  private final Map<Integer, @Nullable Told<N>> begun = new HashMap<>();
+  private final Map<Integer, @Nullable Observation<N>> begun = new HashMap<>();
 
-  private final Map<String, Told<N>> greatest = new HashMap<>();
+  private final Map<String, Observation<N>> greatest = new HashMap<>();
 
   /**
    * Creates a monotonicity check.
@@ -49,11 +49,11 @@ final class Ascent<N extends Comparable<N>> {
   /**
    * Records the value that a completion returned. Returns a finding if it violates monotonicity.
    */
-  Optional<Finding> told(int event, N height) {
-    Told<N> before = begun.remove(witness.history().process(event));
+  Optional<Finding> completed(int event, N height) {
+    Observation<N> before = begun.remove(witness.history().process(event));
     greatest.merge(
         witness.key(event),
-        new Told<>(height, event),
+        new Observation<>(height, event),
         (old, now) -> now.height().compareTo(old.height()) > 0 ? now : old);
     return before != null && height.compareTo(before.height()) < (strictly ? 1 : 0)
         ? Optional.of(fall(before.event(), event))

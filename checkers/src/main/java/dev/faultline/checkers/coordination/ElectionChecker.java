@@ -80,8 +80,8 @@ public final class ElectionChecker implements Checker {
     // The terms of office in each election, keyed by the completion of the winning campaign.
     Map<String, NavigableMap<Integer, Hold>> terms = new HashMap<>();
     read.holds.forEach((key, all) ->
-        all.forEach(
-            hold -> terms.computeIfAbsent(key, unused -> new TreeMap<>()).put(hold.told(), hold)));
+        all.forEach(hold ->
+            terms.computeIfAbsent(key, unused -> new TreeMap<>()).put(hold.acquired(), hold)));
     List<Finding> findings = new ArrayList<>();
     for (int i = 0; i < history.size() && history.hasTimes(); i++) {
       if (history.type(i) == EventType.OK

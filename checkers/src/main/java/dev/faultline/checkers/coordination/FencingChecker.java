@@ -81,13 +81,13 @@ public final class FencingChecker implements Checker {
     }
 
     private void see(int event, String f) {
-      if (f.equals(Vocabulary.FENCED_LOCK.acquire()) && tells(event, tokensOfLocks)) {
+      if (f.equals(Vocabulary.FENCED_LOCK.acquire()) && recordToken(event, tokensOfLocks)) {
         tokens++;
         twins(event);
       } else if (f.equals(Vocabulary.READ)) {
-        boolean unused = tells(event, accesses);
+        boolean unused = recordToken(event, accesses);
       } else if (f.equals(Vocabulary.FENCED_LOCK.write())) {
-        writes += tells(event, accesses) ? 1 : 0;
+        writes += recordToken(event, accesses) ? 1 : 0;
         OperationError error = history.error(event);
         refused += error != null && error.code().equals(REFUSED) ? 1 : 0;
       }
@@ -109,7 +109,7 @@ public final class FencingChecker implements Checker {
      * Passes {@code event} to {@code ascent}, and returns whether it is a successful completion
      * with a token.
      */
-    private boolean tells(int event, Ascent<Long> ascent) {
+    private boolean recordToken(int event, Ascent<Long> ascent) {
       if (history.type(event) == EventType.INVOKE) {
         ascent.invoked(event);
       }
@@ -117,7 +117,7 @@ public final class FencingChecker implements Checker {
         return false;
       }
       long token = history.value(event) instanceof Json.Int(long number) ? number : 0;
-      ascent.told(event, token).ifPresent(findings::add);
+      ascent.completed(event, token).ifPresent(findings::add);
       return history.value(event) instanceof Json.Int;
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
  * One period during which a process held a lock. Events are given as history indexes.
  *
  * @param asked the invocation of the acquisition
- * @param told the completion of the acquisition
+ * @param acquired the completion of the acquisition
  * @param renewal the invocation of the last successful renewal or grant of the lease, or {@link
  *     #NONE} if there is no lease
  * @param ttlNanos the time to live of the lease
@@ -19,7 +19,7 @@ import java.util.List;
 record Hold(
     int process,
     int asked,
-    int told,
+    int acquired,
     int renewal,
     long ttlNanos,
     int released,

@@ -64,7 +64,7 @@ final class HoldReader {
     private final int process;
     private int renewal = Hold.NONE;
     private long ttlNanos;
-    private int told = Hold.NONE;
+    private int acquired = Hold.NONE;
     private int released = Hold.NONE;
     private List<Integer> writes = new ArrayList<>();
 
@@ -79,14 +79,14 @@ final class HoldReader {
         end();
       }
       if (f.equals(words.acquire())) {
-        told = event;
+        acquired = event;
       } else if (f.equals(Vocabulary.GRANT) || f.equals(Vocabulary.RENEW)) {
         renewal = invocation;
         ttlNanos =
             history.value(event) instanceof Json.Int(long seconds)
                 ? TimeUnit.SECONDS.toNanos(seconds)
                 : 0;
-      } else if (f.equals(words.write()) && told != Hold.NONE) {
+      } else if (f.equals(words.write()) && acquired != Hold.NONE) {
         writes.add(invocation);
       }
     }
@@ -123,19 +123,19 @@ final class HoldReader {
     }
 
     void end() {
-      if (told != Hold.NONE) {
+      if (acquired != Hold.NONE) {
         long leased = leasedUntil();
         long entitled =
             released == Hold.NONE ? leased : Math.min(leased, history.timeNanos(released));
         long kept =
             writes.isEmpty() ? entitled : Math.max(entitled, history.timeNanos(writes.getLast()));
         holds
-            .computeIfAbsent(witness.key(told), unused -> new ArrayList<>())
+            .computeIfAbsent(witness.key(acquired), unused -> new ArrayList<>())
             .add(
                 new Hold(
                     process,
-                    history.counterpart(told),
-                    told,
+                    history.counterpart(acquired),
+                    acquired,
                     renewal,
                     ttlNanos,
                     released,
@@ -143,7 +143,7 @@ final class HoldReader {
                     leased,
                     kept));
       }
-      told = Hold.NONE;
+      acquired = Hold.NONE;
       released = Hold.NONE;
       writes = new ArrayList<>();
     }

@@ -23,9 +23,9 @@ record LockExplainer(Witness witness, Vocabulary words) {
     String claim =
         "%s %s at %s, %s"
             .formatted(
-                witness.client(second.told()),
+                witness.client(second.acquired()),
                 isOffice() ? "was elected" : "acquired the lock",
-                witness.at(second.told()),
+                witness.at(second.acquired()),
                 late < 0 ? hadIt(first, second) : wentOn(first, late));
     return witness.violation(
         CoordinationAnomaly.TWO_HOLDERS,
@@ -42,7 +42,7 @@ record LockExplainer(Witness witness, Vocabulary words) {
         .formatted(
             witness.client(write),
             isOffice() ? "was elected" : "acquired it",
-            witness.at(first.told()),
+            witness.at(first.acquired()),
             isOffice() ? "proclaimed a value" : "wrote",
             witness.at(write),
             isOffice() ? "were the leader" : "held the lock",
@@ -50,17 +50,18 @@ record LockExplainer(Witness witness, Vocabulary words) {
   }
 
   private String hadIt(Hold first, Hold second) {
-    String holder = witness.client(first.told());
-    if (holder.equals(witness.client(second.told()))) {
+    String holder = witness.client(first.acquired());
+    if (holder.equals(witness.client(second.acquired()))) {
       return "although it had not released what it acquired at %s%s"
           .formatted(
-              witness.at(first.told()), lease(first, ", and had renewed its lease of %s at %s"));
+              witness.at(first.acquired()),
+              lease(first, ", and had renewed its lease of %s at %s"));
     }
     return "while %s had %s since %s%s"
         .formatted(
             holder,
             isOffice() ? "led" : "held it",
-            witness.at(first.told()),
+            witness.at(first.acquired()),
             lease(first, " and had renewed its lease of %s at %s"));
   }
 
@@ -71,7 +72,8 @@ record LockExplainer(Witness witness, Vocabulary words) {
   private int overtaken(Overlap overlap) {
     History history = witness.history();
     long over =
-        Math.max(history.timeNanos(overlap.second().told()), overlap.first().leasedUntilNanos());
+        Math.max(
+            history.timeNanos(overlap.second().acquired()), overlap.first().leasedUntilNanos());
     return overlap.first().writes().stream()
         .filter(write -> history.timeNanos(write) > over)
         .findFirst()
@@ -82,10 +84,10 @@ record LockExplainer(Witness witness, Vocabulary words) {
     String claim =
         "%s and %s both %s at revision %s"
             .formatted(
-                witness.client(twins.first().told()),
-                witness.client(twins.second().told()),
+                witness.client(twins.first().acquired()),
+                witness.client(twins.second().acquired()),
                 isOffice() ? "led" : "held the lock",
-                JsonWriter.toString(witness.history().value(twins.second().told())));
+                JsonWriter.toString(witness.history().value(twins.second().acquired())));
     return witness.violation(
         CoordinationAnomaly.TWO_HOLDERS, key, claim, twins.first().asked(), twins.second().asked());
   }
@@ -96,8 +98,8 @@ record LockExplainer(Witness witness, Vocabulary words) {
             .formatted(
                 witness.client(event),
                 witness.at(event),
-                witness.client(leader.told()),
-                witness.at(leader.told()),
+                witness.client(leader.acquired()),
+                witness.at(leader.acquired()),
                 lease(leader, " and renewed its lease of %s at %s"));
     return witness.violation(
         CoordinationAnomaly.MISSED_LEADER, key, claim, leader.asked(), leader.renewal(), event);

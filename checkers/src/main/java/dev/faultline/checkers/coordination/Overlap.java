@@ -23,18 +23,18 @@ record Overlap(Hold first, Hold second) {
 
   /** Returns the earliest overlap among the holds of one lock, in O(n log n) time. */
   static Optional<Overlap> earliest(History history, List<Hold> holds) {
-    List<Hold> byAnswer = holds.stream().sorted(Comparator.comparingInt(Hold::told)).toList();
+    List<Hold> byAnswer = holds.stream().sorted(Comparator.comparingInt(Hold::acquired)).toList();
     NavigableMap<Long, Hold> keptLongest = new TreeMap<>();
     for (Hold hold : byAnswer) {
-      long toldNanos = history.timeNanos(hold.told());
+      long acquiredNanos = history.timeNanos(hold.acquired());
       long until = Math.max(history.timeNanos(hold.asked()), hold.keptUntilNanos());
       Map.Entry<Long, Hold> before = keptLongest.lowerEntry(until);
-      if (before != null && before.getValue().keptUntilNanos() > toldNanos) {
+      if (before != null && before.getValue().keptUntilNanos() > acquiredNanos) {
         return Optional.of(new Overlap(before.getValue(), hold));
       }
       Map.Entry<Long, Hold> last = keptLongest.lastEntry();
       boolean isLonger = last == null || last.getValue().keptUntilNanos() < hold.keptUntilNanos();
-      keptLongest.put(toldNanos, isLonger ? hold : last.getValue());
+      keptLongest.put(acquiredNanos, isLonger ? hold : last.getValue());
     }
     return Optional.empty();
   }
@@ -46,7 +46,7 @@ record Overlap(Hold first, Hold second) {
   static Optional<Overlap> atOneRevision(History history, List<Hold> holds) {
     Map<Long, Hold> byRevision = new HashMap<>();
     for (Hold hold : holds) {
-      if (history.value(hold.told()) instanceof Json.Int(long revision)) {
+      if (history.value(hold.acquired()) instanceof Json.Int(long revision)) {
         Hold other = byRevision.putIfAbsent(revision, hold);
         if (other != null && other.process() != hold.process()) {
           return Optional.of(new Overlap(other, hold));

@@ -61,7 +61,7 @@ final class ProclamationChecker {
   private final Map<String, List<Seen>> seen = new HashMap<>();
 
   /** The invocations of the proclamations that did not fail, by election and value. */
-  private final Map<String, Map<Word, Integer>> said = new HashMap<>();
+  private final Map<String, Map<Word, Integer>> proclaimed = new HashMap<>();
 
   final List<Finding> findings = new ArrayList<>();
   long observations;
@@ -75,16 +75,16 @@ final class ProclamationChecker {
   static ProclamationChecker read(History history) {
     var words = new ProclamationChecker(history);
     for (int i = 0; i < history.size(); i++) {
-      if (history.process(i) != Event.NEMESIS && isTold(history.f(i))) {
+      if (history.process(i) != Event.NEMESIS && returnsProclamation(history.f(i))) {
         words.see(i);
       }
     }
-    words.seen.forEach(words::findWhatNobodySaid);
+    words.seen.forEach(words::findUnproclaimedValues);
     words.seen.forEach(words::compareRevisions);
     return words;
   }
 
-  private static boolean isTold(String f) {
+  private static boolean returnsProclamation(String f) {
     return f.equals(Vocabulary.OBSERVE)
         || f.equals(Vocabulary.ELECTION.acquire())
         || f.equals(Vocabulary.ELECTION.write());
@@ -103,7 +103,7 @@ final class ProclamationChecker {
     if (word == null) {
       return;
     }
-    ascent.told(event, word).ifPresent(findings::add);
+    ascent.completed(event, word).ifPresent(findings::add);
     if (history.f(event).equals(Vocabulary.OBSERVE)) {
       observations++;
       Json.Obj meta = history.meta(event);
@@ -116,7 +116,7 @@ final class ProclamationChecker {
   private void proclaimed(String key, int event) {
     boolean begins = history.type(event) == EventType.INVOKE;
     Word word = Word.of(history.value(begins ? event : history.counterpart(event)));
-    Map<Word, Integer> ofKey = said.computeIfAbsent(key, unused -> new HashMap<>());
+    Map<Word, Integer> ofKey = proclaimed.computeIfAbsent(key, unused -> new HashMap<>());
     if (word != null && begins) {
       ofKey.put(word, event);
     } else if (word != null && history.type(event) == EventType.FAIL) {
@@ -124,8 +124,8 @@ final class ProclamationChecker {
     }
   }
 
-  private void findWhatNobodySaid(String key, List<Seen> answers) {
-    Map<Word, Integer> ofKey = said.getOrDefault(key, Map.of());
+  private void findUnproclaimedValues(String key, List<Seen> answers) {
+    Map<Word, Integer> ofKey = proclaimed.getOrDefault(key, Map.of());
     answers.stream()
         .filter(answer ->
             answer.word().word() != 0) // 0 means that the leader has not proclaimed a value yet.

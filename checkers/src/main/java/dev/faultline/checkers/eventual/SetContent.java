@@ -101,11 +101,11 @@ final class SetContent extends Content {
           witness.violation(
               EventualAnomaly.GARBAGE_READ,
               key,
-              told(event, value) + ", but no client added it",
+              describeRead(event, value) + ", but no client added it",
               event));
     } else if (fate.failed) {
       String claim =
-          told(event, value)
+          describeRead(event, value)
               + ", but its addition failed at "
               + witness.at(history.counterpart(fate.invocation));
       findings.add(
@@ -127,7 +127,7 @@ final class SetContent extends Content {
     }
   }
 
-  private String told(int event, Json value) {
+  private String describeRead(int event, Json value) {
     return node(event) + " returned " + JsonWriter.toString(value) + " at " + witness.at(event);
   }
 

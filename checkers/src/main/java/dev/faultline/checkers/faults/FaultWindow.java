@@ -76,7 +76,7 @@ public record FaultWindow(
   }
 
   /** Returns a copy with the kind, detail, targets and effect that a later event reported. */
-  FaultWindow told(String kind, String later, List<String> nodes, Effect seen) {
+  FaultWindow withReported(String kind, String later, List<String> nodes, Effect seen) {
     return new FaultWindow(
         id, kind, later, nodes, startNanos, stopNanos, seen, startEvent, stopEvent);
   }

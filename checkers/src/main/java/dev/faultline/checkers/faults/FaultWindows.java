@@ -62,12 +62,13 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
         others.see(i);
         continue;
       }
-      FaultWindow told = told(history, i);
+      FaultWindow parsed = parseWindow(history, i);
       switch (history.f(i)) {
-        case START -> windows.put(told.id(), told);
+        case START -> windows.put(parsed.id(), parsed);
         // A skipped fault may have only a stop event.
         case STOP ->
-            windows.put(told.id(), ended(windows.getOrDefault(told.id(), told), told, value));
+            windows.put(
+                parsed.id(), ended(windows.getOrDefault(parsed.id(), parsed), parsed, value));
         case PHASE -> phases.add(new Phase(text(value, PHASE), history.timeNanos(i), i, value));
         default -> {
           // Ignore other nemesis events, for forward compatibility.
@@ -103,7 +104,7 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
   }
 
   /** Parses a start or stop event into a window that starts at that event. */
-  private static FaultWindow told(History history, int event) {
+  private static FaultWindow parseWindow(History history, int event) {
     Json value = history.value(event);
     String id = text(value, "id");
     return new FaultWindow(

@@ -167,7 +167,7 @@ final class JepsenFaults {
     targets(value).stream().filter(target -> !targets.contains(target)).forEach(targets::add);
     String kind = begun.fault().equals(NEMESIS) ? name(fault, value) : begun.fault();
     String detail = detail(value).isEmpty() ? begun.detail() : detail(value);
-    windows.set(known, begun.told(kind, detail, targets, begun.effect()));
+    windows.set(known, begun.withReported(kind, detail, targets, begun.effect()));
   }
 
   private void end(String f, Set<String> faults, int event) {

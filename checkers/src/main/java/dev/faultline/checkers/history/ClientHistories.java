@@ -39,7 +39,7 @@ final class ClientHistories extends GeneratedTextStream {
     }
 
     private long time() {
-      return HistoryBuilder.toldTime(history, next);
+      return HistoryBuilder.recordedTime(history, next);
     }
 
     private boolean invokes() {
@@ -77,7 +77,7 @@ final class ClientHistories extends GeneratedTextStream {
     List<Client> clients = new ArrayList<>();
     for (Path file : files) {
       History history = HistoryImport.read(file, Optional.empty());
-      if (history.size() > 1 && HistoryBuilder.toldTime(history, history.size() - 1) == 0) {
+      if (history.size() > 1 && HistoryBuilder.recordedTime(history, history.size() - 1) == 0) {
         throw new HistoryFormatException(
             file,
             "its events have no timestamps, so they cannot be ordered relative to those of "

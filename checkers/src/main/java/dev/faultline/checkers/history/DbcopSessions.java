@@ -98,9 +98,9 @@ final class DbcopSessions {
       return operation(word.equals("w"), parts.get(1), parts.get(2));
     }
     if (event instanceof Json.Obj(Map<String, Json> members)) {
-      Json told = members.getOrDefault("Write", members.getOrDefault("Read", event));
+      Json access = members.getOrDefault("Write", members.getOrDefault("Read", event));
       boolean writes = members.containsKey("Write") || Json.of(true).equals(members.get("write"));
-      if (told instanceof Json.Obj(Map<String, Json> parts) && parts.containsKey("variable")) {
+      if (access instanceof Json.Obj(Map<String, Json> parts) && parts.containsKey("variable")) {
         Json value = parts.getOrDefault("version", parts.getOrDefault("value", Json.NULL));
         return operation(writes, parts.getOrDefault("variable", Json.NULL), value);
       }

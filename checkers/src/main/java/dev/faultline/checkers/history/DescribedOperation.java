@@ -49,10 +49,11 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
     if (!words.matches()) {
       return null;
     }
-    String told = words.group("result") == null ? "" : words.group("result");
-    boolean isTuple = told.startsWith("(") && told.endsWith(")");
+    String resultText = words.group("result") == null ? "" : words.group("result");
+    boolean isTuple = resultText.startsWith("(") && resultText.endsWith(")");
     List<String> arguments = values(words.group("arguments"));
-    List<String> result = values(isTuple ? told.substring(1, told.length() - 1) : told);
+    List<String> result =
+        values(isTuple ? resultText.substring(1, resultText.length() - 1) : resultText);
     if (arguments == null || result == null) {
       return null;
     }

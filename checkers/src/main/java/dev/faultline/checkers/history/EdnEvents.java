@@ -57,11 +57,12 @@ final class EdnEvents {
   }
 
   /**
-   * Creates an empty collector, with the user's mapping {@code told} from member names to meanings.
+   * Creates an empty collector, with the user's mapping {@code memberMapping} from member names to
+   * meanings.
    */
-  EdnEvents(String remedy, Map<String, Member> told) {
+  EdnEvents(String remedy, Map<String, Member> memberMapping) {
     this.remedy = remedy;
-    this.maker = new EventMaker(told, this::key, word -> word, false);
+    this.maker = new EventMaker(memberMapping, this::key, word -> word, false);
   }
 
   /** Adds {@code value}, which must be the last value that {@code edn} read. */

@@ -58,8 +58,8 @@ public record Event(
     return new Event(timeNanos, process, end, f, key, result, node, why, null);
   }
 
-  Event with(Json.Obj told) {
-    return new Event(timeNanos, process, type, f, key, value, node, error, told);
+  Event with(Json.Obj extraMembers) {
+    return new Event(timeNanos, process, type, f, key, value, node, error, extraMembers);
   }
 
   Event withProcess(int other) {

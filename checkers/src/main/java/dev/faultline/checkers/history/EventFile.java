@@ -61,28 +61,32 @@ final class EventFile {
    */
   private @Nullable HistoryFormatException odd;
 
-  private EventFile(Path file, boolean isInLines, Map<String, Member> told, Taker taker) {
+  private EventFile(Path file, boolean isInLines, Map<String, Member> memberMapping, Taker taker) {
     this.file = file;
     this.isInLines = isInLines;
     this.taker = taker;
-    this.parser = new EventParser(isInLines, told);
+    this.parser = new EventParser(isInLines, memberMapping);
   }
 
   /**
    * Passes the events of {@code file}, plain or gzipped, to {@code taker}.
    *
    * @param isInLines whether each event is on its own line
-   * @param told the user's mapping from member names to meanings
+   * @param memberMapping the user's mapping from member names to meanings
    * @return the file's properties, or empty if {@code onlyOrdered} is set and a timestamp decreases
    * @throws HistoryFormatException if the content is not a history
    * @throws IOException if reading fails, or the taker fails to write
    */
   static Optional<End> read(
-      Path file, boolean isInLines, boolean onlyOrdered, Map<String, Member> told, Taker taker)
+      Path file,
+      boolean isInLines,
+      boolean onlyOrdered,
+      Map<String, Member> memberMapping,
+      Taker taker)
       throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput pieces = new LineInput(in);
-      EventFile events = new EventFile(file, isInLines, told, taker);
+      EventFile events = new EventFile(file, isInLines, memberMapping, taker);
       while (isInLines ? pieces.next() : pieces.nextObject(file)) {
         // Editors and shells leave blank lines.
         if (!pieces.isBlank() && !events.read(pieces, onlyOrdered)) {

@@ -70,24 +70,24 @@ final class EventMaker {
   private boolean someLackTimes;
   private boolean fractions;
   private long timeNanos;
-  private long untold;
-  private @Nullable String lastSaid;
+  private long indeterminateCount;
+  private @Nullable String lastRecognizedFunction;
 
   /**
    * Creates a builder for the events of one file.
    *
-   * @param told the user's mapping from member names to meanings
+   * @param memberMapping the user's mapping from member names to meanings
    * @param keys converts a JSON value to a key name
    * @param words normalizes the name of a function or process
    * @param ofRecords whether an invocation and its completion come from one record, and so have the
    *     same members
    */
   EventMaker(
-      Map<String, Member> told,
+      Map<String, Member> memberMapping,
       Function<Json, @Nullable String> keys,
       UnaryOperator<String> words,
       boolean ofRecords) {
-    this.names = new EventMembers(told);
+    this.names = new EventMembers(memberMapping);
     this.keys = keys;
     this.words = words;
     this.unread = new UnreadMembers(ofRecords);
@@ -127,17 +127,17 @@ final class EventMaker {
       members = names.understood(given, false); // For example, the partition that the server chose.
       key = null;
     }
-    Json told = members.get(VALUE);
-    Json value = told == null ? Json.NULL : EventWords.withWholeReads(told);
-    String f = function(members.get("f"), process, type, told, invocation);
+    Json reported = members.get(VALUE);
+    Json value = reported == null ? Json.NULL : EventWords.withWholeReads(reported);
+    String f = function(members.get("f"), process, type, reported, invocation);
     if (!own) {
       value = value(f, value, members, invocation);
     }
     if (process != Event.NEMESIS && (!own || hasObject(value))) {
       value = plain(Synonyms.usual(f), type, value, own);
     }
-    Json toldError = members.getOrDefault("error", Json.NULL);
-    OperationError error = isError(toldError) ? error(toldError, type) : null;
+    Json reportedError = members.getOrDefault("error", Json.NULL);
+    OperationError error = isError(reportedError) ? error(reportedError, type) : null;
     boolean refused = !own && isRefused(members) && !REFUSED.contains(Synonyms.usual(f));
     if (type == EventType.OK && (error != null || refused || isDenied(f, value, invocation))) {
       type = EventType.INFO;
@@ -154,7 +154,7 @@ final class EventMaker {
             error,
             members.get("meta") instanceof Json.Obj meta ? meta : null);
     if (process != Event.NEMESIS) {
-      note(event, invocation, own ? Map.of() : names.unread(), told == null);
+      note(event, invocation, own ? Map.of() : names.unread(), reported == null);
     }
     timeNanos = nanos;
     return event;
@@ -176,7 +176,7 @@ final class EventMaker {
 
   /** Returns an ambiguity in the events so far that may affect the verdict, if there is one. */
   Optional<Doubt> doubt() {
-    long values = untold + withoutValue.size();
+    long values = indeterminateCount + withoutValue.size();
     return unread
         .doubt()
         .or(() -> values == 0 ? Optional.empty() : Optional.of(Doubt.ofArguments(values)));
@@ -189,10 +189,10 @@ final class EventMaker {
   /** Tracks pending invocations, missing arguments and unrecognized members. */
   private void note(
       Event event, @Nullable Event invocation, Map<String, Json> left, boolean lacksValue) {
-    boolean isSaid = !(event.value() instanceof Json.Null);
+    boolean hasValue = !(event.value() instanceof Json.Null);
     if (event.type() == EventType.INVOKE) {
       open.put(event);
-      if (lacksValue && !isSaid && needsArgument(event.f())) {
+      if (lacksValue && !hasValue && needsArgument(event.f())) {
         withoutValue.add(event.process());
       }
       if (!left.isEmpty()) {
@@ -201,8 +201,8 @@ final class EventMaker {
       return;
     }
     if (!withoutValue.isEmpty() && withoutValue.remove(event.process())) {
-      untold += event.type() == EventType.INFO ? 1 : 0;
-      if (event.type() == EventType.OK && !isSaid && left.isEmpty()) {
+      indeterminateCount += event.type() == EventType.INFO ? 1 : 0;
+      if (event.type() == EventType.OK && !hasValue && left.isEmpty()) {
         throw missing(VALUE);
       }
     }
@@ -210,12 +210,12 @@ final class EventMaker {
       return;
     }
     // Skip a repeated function: a set lookup per event would cost more than parsing.
-    if (isSaid
-        && !event.f().equals(lastSaid)
+    if (hasValue
+        && !event.f().equals(lastRecognizedFunction)
         && invocation != null
         && invocation.value() instanceof Json.Null) {
-      lastSaid = event.f();
-      unread.said(event.f());
+      lastRecognizedFunction = event.f();
+      unread.markRecognized(event.f());
     }
     if (!left.isEmpty()) {
       unread.done(event, left);
@@ -281,16 +281,16 @@ final class EventMaker {
   }
 
   private String function(
-      @Nullable Json told,
+      @Nullable Json reported,
       int process,
       EventType type,
       @Nullable Json value,
       @Nullable Event invocation) {
-    if (told instanceof Json.Text(String name)) {
+    if (reported instanceof Json.Text(String name)) {
       return words.apply(name);
     }
-    if (told != null && !(told instanceof Json.Null)) {
-      throw expected("f", "a string", told);
+    if (reported != null && !(reported instanceof Json.Null)) {
+      throw expected("f", "a string", reported);
     }
     String f = invocation != null ? invocation.f() : null;
     f = f == null && process != Event.NEMESIS ? EventWords.functionOf(type, value) : f;
@@ -322,13 +322,13 @@ final class EventMaker {
       return whole;
     }
     // A bare acknowledgement is not a result, but null and true are valid results of a read.
-    boolean tells =
+    boolean hasResult =
         needsArgument(f)
             ? !isAcknowledgement(answer)
             : !(answer instanceof Json.Text
                 && isAcknowledgement(answer)
                 && members.containsKey(VALUE));
-    return tells ? EventWords.withWholeReads(answer) : whole;
+    return hasResult ? EventWords.withWholeReads(answer) : whole;
   }
 
   private static boolean hasObject(Json value) {
@@ -387,7 +387,7 @@ final class EventMaker {
 
   /** Converts the error member of a completion or a nemesis event. */
   private static OperationError error(Json error, EventType type) {
-    String told = JsonWriter.toString(error);
+    String reported = JsonWriter.toString(error);
     boolean definite = type == EventType.FAIL;
     return switch (error) {
       // Other tools write an error as a plain string, which then also serves as its code.
@@ -404,9 +404,9 @@ final class EventMaker {
               code,
               parts.size() == 2 && parts.get(1) instanceof Json.Text(String message)
                   ? message
-                  : told,
+                  : reported,
               definite);
-      default -> new OperationError(type.word(), told, definite);
+      default -> new OperationError(type.word(), reported, definite);
     };
   }
 

@@ -28,7 +28,7 @@ final class EventMembers {
 
   private static final Member[] MEMBERS = Member.values();
 
-  private final Map<String, Member> told;
+  private final Map<String, Member> memberMapping;
   private final Map<String, Map<Member, Integer>> ranks = new HashMap<>();
   private final Map<String, Boolean> describing = new HashMap<>();
   private Map<String, Json> unread = Map.of();
@@ -36,15 +36,15 @@ final class EventMembers {
   /**
    * Creates a mapper.
    *
-   * @param told the user's mapping from member names to meanings
+   * @param memberMapping the user's mapping from member names to meanings
    */
-  EventMembers(Map<String, Member> told) {
-    this.told = told;
+  EventMembers(Map<String, Member> memberMapping) {
+    this.memberMapping = memberMapping;
   }
 
   /** Returns whether {@code members} uses only canonical names, so that no mapping is needed. */
   boolean areOwn(Map<String, Json> members) {
-    return told.isEmpty() && OWN.containsAll(members.keySet());
+    return memberMapping.isEmpty() && OWN.containsAll(members.keySet());
   }
 
   /** Returns the recognized members under their {@linkplain Member#word canonical names}. */
@@ -60,7 +60,7 @@ final class EventMembers {
     Map<String, Json> left = unfolded(members);
     Map<String, Json> found = new LinkedHashMap<>();
     List<Json> keys = new ArrayList<>();
-    told.forEach((name, member) -> {
+    memberMapping.forEach((name, member) -> {
       Json value = left.remove(name);
       if (value != null && member == Member.KEY) {
         keys.add(value);
@@ -219,7 +219,8 @@ final class EventMembers {
     return value instanceof Json.Null
         || describing.computeIfAbsent(name, Member::describes)
         || Arrays.stream(MEMBERS)
-            .anyMatch(each -> each.isToldOnce() && rank(name, each) >= 0 && each.canBe(value));
+            .anyMatch(
+                each -> each.allowsDuplicates() && rank(name, each) >= 0 && each.canBe(value));
   }
 
   private int rank(String name, Member member) {

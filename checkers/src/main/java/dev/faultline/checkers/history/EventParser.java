@@ -24,9 +24,9 @@ final class EventParser {
    * @param isIndexed whether the member {@code index}, if present, must increase. Files from other
    *     tools may omit or reorder events.
    */
-  EventParser(boolean isIndexed, Map<String, Member> told) {
+  EventParser(boolean isIndexed, Map<String, Member> given) {
     this.isIndexed = isIndexed;
-    this.maker = new EventMaker(told, IndependentKeys::name, EventWords::plain, false);
+    this.maker = new EventMaker(given, IndependentKeys::name, EventWords::plain, false);
   }
 
   /**
@@ -75,14 +75,14 @@ final class EventParser {
    * lines were reordered.
    */
   private void checkIndex() {
-    if (isIndexed && members.get("index") instanceof Json.Int(long told)) {
-      if (told <= index) {
+    if (isIndexed && members.get("index") instanceof Json.Int(long given)) {
+      if (given <= index) {
         throw new IllegalHistoryException(
             "index",
-            "index is " + told + " after " + index,
+            "index is " + given + " after " + index,
             "events must be in the order in which they happened: sort the lines by index, or omit the index");
       }
-      index = told;
+      index = given;
     }
   }
 }

@@ -46,10 +46,10 @@ final class EventsMember extends FilterInputStream {
     while (lists.find()) {
       String before = beginning.substring(0, lists.start());
       Matcher first = FIRST.matcher(beginning).region(lists.start(), beginning.length());
-      if (HistoryFormat.isTold(before)) {
+      if (HistoryFormat.containsEvent(before)) {
         return null; // The outer object is an event, and this list is part of its value.
       }
-      if (first.lookingAt() && HistoryFormat.isTold(first.group())) {
+      if (first.lookingAt() && HistoryFormat.containsEvent(first.group())) {
         text.skipNBytes(before.getBytes(UTF_8).length);
         byte[] blanks = before.replaceAll("[^\n]", " ").getBytes(UTF_8);
         return new SequenceInputStream(new ByteArrayInputStream(blanks), new EventsMember(text));

@@ -37,7 +37,7 @@ public final class HistoryBuilder {
   private final BitSet withArgument = new BitSet();
 
   /** Functions for which some argument was recorded only in the completion. */
-  private final Set<String> toldLate = new HashSet<>();
+  private final Set<String> withLateArgument = new HashSet<>();
 
   private final Pairing pairing;
   private final boolean anyTimes;
@@ -125,7 +125,7 @@ public final class HistoryBuilder {
         && completion.type() == EventType.OK
         && isArgument(completion.value())) {
       chunk.values[slot] = values.encode(completion.value());
-      toldLate.add(completion.f());
+      withLateArgument.add(completion.f());
     }
   }
 
@@ -139,21 +139,21 @@ public final class HistoryBuilder {
    * Returns an ambiguity if arguments are recorded only in completions and some indeterminate
    * operations therefore lack one. Otherwise returns null.
    */
-  private @Nullable Doubt untold() {
-    if (toldLate.isEmpty()) {
+  private @Nullable Doubt missingArgumentDoubt() {
+    if (withLateArgument.isEmpty()) {
       return null;
     }
     History all = new Columns(null, false, TimeScale.NANOS, false, null, Map.of(), null);
-    long untold = 0;
+    long missingArguments = 0;
     for (int i = 0; i < size; i++) {
       if (all.type(i) == EventType.INVOKE
           && all.value(i) instanceof Json.Null
-          && toldLate.contains(all.f(i))
+          && withLateArgument.contains(all.f(i))
           && (all.counterpart(i) < 0 || all.type(all.counterpart(i)) == EventType.INFO)) {
-        untold++;
+        missingArguments++;
       }
     }
-    return untold == 0 ? null : Doubt.ofArguments(untold);
+    return missingArguments == 0 ? null : Doubt.ofArguments(missingArguments);
   }
 
   /**
@@ -198,7 +198,13 @@ public final class HistoryBuilder {
             : TimeScale.of(chunks.getFirst().times[0], lastTimeNanos(), size);
     boolean timed = !anyTimes && lastTimeNanos() > 0;
     return new Columns(
-        null, timed, scale, cutOff, otherOrder, processNames, doubt == null ? untold() : doubt);
+        null,
+        timed,
+        scale,
+        cutOff,
+        otherOrder,
+        processNames,
+        doubt == null ? missingArgumentDoubt() : doubt);
   }
 
   /**
@@ -218,7 +224,7 @@ public final class HistoryBuilder {
    *
    * @param history a history built by this class
    */
-  static long toldTime(History history, int index) {
+  static long recordedTime(History history, int index) {
     return ((Columns) history).chunk(index).times[index & EventChunk.EVENT_MASK];
   }
 

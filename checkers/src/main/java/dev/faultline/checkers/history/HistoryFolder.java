@@ -98,7 +98,7 @@ public final class HistoryFolder {
         alike.computeIfAbsent(name.replaceAll("\\d+", "0"), unused -> new ArrayList<>()).add(file);
       }
     }
-    alike.values().removeIf(group -> group.size() < 2 || !tellsEvents(group.getFirst()));
+    alike.values().removeIf(group -> group.size() < 2 || !containsEvents(group.getFirst()));
     return alike.size() == 1 ? alike.values().iterator().next() : printed;
   }
 
@@ -106,9 +106,9 @@ public final class HistoryFolder {
     return file.toFile().length() > 0;
   }
 
-  private static boolean tellsEvents(Path file) {
+  private static boolean containsEvents(Path file) {
     try (HistoryInput in = HistoryInput.open(file)) {
-      return HistoryFormat.isTold(new String(in.readNBytes(BEGINNING_BYTES), UTF_8));
+      return HistoryFormat.containsEvent(new String(in.readNBytes(BEGINNING_BYTES), UTF_8));
     } catch (IOException unused) {
       return false;
     }

@@ -114,7 +114,7 @@ public enum HistoryFormat {
   }
 
   /** Returns whether the JSON or EDN {@code text} contains an event or an operation record. */
-  static boolean isTold(String text) {
+  static boolean containsEvent(String text) {
     return EVENT.matcher(text).find() || OPERATION.matcher(text).find();
   }
 }

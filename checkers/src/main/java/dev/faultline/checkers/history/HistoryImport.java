@@ -54,7 +54,7 @@ public final class HistoryImport {
   }
 
   /**
-   * Reads {@code file}, using {@code told} to map custom member names to their meanings.
+   * Reads {@code file}, using {@code memberMapping} to map custom member names to their meanings.
    *
    * @throws HistoryFormatException if the content is not a history
    * @throws HistoryTooLargeException if the history does not fit in memory
@@ -63,34 +63,41 @@ public final class HistoryImport {
       Path file,
       Optional<HistoryFormat> format,
       Optional<EventOrder> order,
-      Map<String, Member> told)
+      Map<String, Member> memberMapping)
       throws IOException {
     try {
-      return read(file, format(file, format), order, told);
+      return read(file, format(file, format), order, memberMapping);
     } catch (OutOfMemoryError e) {
       throw new HistoryTooLargeException(file, e);
     }
   }
 
   private static History read(
-      Path file, HistoryFormat format, Optional<EventOrder> order, Map<String, Member> told)
+      Path file,
+      HistoryFormat format,
+      Optional<EventOrder> order,
+      Map<String, Member> memberMapping)
       throws IOException {
     if (format == HistoryFormat.NDJSON) {
       Optional<History> ordered =
-          order.isEmpty() && told.isEmpty() ? HistoryReader.read(file, true) : Optional.empty();
+          order.isEmpty() && memberMapping.isEmpty()
+              ? HistoryReader.read(file, true)
+              : Optional.empty();
       return ordered.isPresent() && !IndependentKeys.areIn(ordered.get())
           ? ordered.get()
-          : json(file, true, order, told);
+          : json(file, true, order, memberMapping);
     }
     if (format == HistoryFormat.JSON) {
-      Optional<History> ofRecords = OperationRecords.read(file, told);
-      return ofRecords.isPresent() ? ofRecords.get() : json(file, false, order, told);
+      Optional<History> ofRecords = OperationRecords.read(file, memberMapping);
+      return ofRecords.isPresent() ? ofRecords.get() : json(file, false, order, memberMapping);
     }
     if (format == HistoryFormat.PLUME) {
       return PlumeHistory.read(file);
     }
     try {
-      return format == HistoryFormat.EDN ? edn(file, order, told) : new JepsenLog(file).read(order);
+      return format == HistoryFormat.EDN
+          ? edn(file, order, memberMapping)
+          : new JepsenLog(file).read(order);
     } catch (SyntaxException e) {
       throw new HistoryFormatException(file, e.line(), e.column(), e.problem(), e.remedyOr(""));
     } catch (CharacterCodingException unused) {
@@ -99,7 +106,7 @@ public final class HistoryImport {
   }
 
   private static History json(
-      Path file, boolean isInLines, Optional<EventOrder> order, Map<String, Member> told)
+      Path file, boolean isInLines, Optional<EventOrder> order, Map<String, Member> memberMapping)
       throws IOException {
     List<PlacedEvent> events = new ArrayList<>();
     EventFile.End end =
@@ -107,7 +114,7 @@ public final class HistoryImport {
                 file,
                 isInLines,
                 false,
-                told,
+                memberMapping,
                 (unused, event, piece) ->
                     events.add(new PlacedEvent(event, piece.line(), piece.column())))
             .orElseThrow();
@@ -157,12 +164,13 @@ public final class HistoryImport {
         : found;
   }
 
-  private static History edn(Path file, Optional<EventOrder> order, Map<String, Member> told)
-      throws IOException {
+  private static History edn(
+      Path file, Optional<EventOrder> order, Map<String, Member> memberMapping) throws IOException {
     try (HistoryInput in = HistoryInput.open(file)) {
       Reader text = new InputStreamReader(in, UTF_8.newDecoder());
       EdnReader edn = new EdnReader(new BufferedReader(text, BUFFER_BYTES), new KeyNames());
-      EdnEvents events = new EdnEvents("expected a map with :process, :type, :f and :value", told);
+      EdnEvents events =
+          new EdnEvents("expected a map with :process, :type, :f and :value", memberMapping);
       boolean unused = edn.enterSequence();
       for (Json value = edn.next(); value != null; value = edn.next()) {
         events.add(value, edn);

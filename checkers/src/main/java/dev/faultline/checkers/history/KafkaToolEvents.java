@@ -74,19 +74,19 @@ final class KafkaToolEvents {
 
   private StringBuilder sends() {
     StringBuilder events = new StringBuilder();
-    Set<Message> told = new HashSet<>();
+    Set<Message> reported = new HashSet<>();
     for (Sent each : sent) {
-      told.add(each.message());
+      reported.add(each.message());
       Json offset = Json.array(Json.of(each.offset()), each.message().value());
       send(events, "producer " + each.tool(), each.message(), "ok", offset, "");
     }
-    Map<Message, Message> untold = untold(told);
+    Map<Message, Message> unacknowledged = unacknowledged(reported);
     for (Failed each : failed) {
-      Message found = untold.remove(each.message());
+      Message found = unacknowledged.remove(each.message());
       Message message = found == null ? each.message() : found;
       send(events, "producer " + each.tool(), message, "info", message.value(), each.error());
     }
-    for (Message each : untold.values()) {
+    for (Message each : unacknowledged.values()) {
       send(events, "unknown producer", each, "info", each.value(), "");
     }
     return events;
@@ -119,26 +119,26 @@ final class KafkaToolEvents {
    * Returns the messages that were consumed but never acknowledged to a producer. They are keyed by
    * topic and value, because producer errors do not name the partition.
    */
-  private Map<Message, Message> untold(Set<Message> told) {
-    Map<Message, Message> untold = new LinkedHashMap<>();
+  private Map<Message, Message> unacknowledged(Set<Message> reported) {
+    Map<Message, Message> unacknowledged = new LinkedHashMap<>();
     for (Poll poll : polls) {
       if (poll.given() != null) {
         poll.given()
             .forEach((log, messages) -> {
               for (Json each : messages) {
                 Message message = new Message(log, elements(each).getLast());
-                if (told.add(message)) {
+                if (reported.add(message)) {
                   String topic = log.substring(0, log.lastIndexOf('-'));
-                  Message other = untold.put(new Message(topic, message.value()), message);
+                  Message other = unacknowledged.put(new Message(topic, message.value()), message);
                   if (other != null) {
-                    untold.put(other, other); // The same value in another partition.
+                    unacknowledged.put(other, other); // The same value in another partition.
                   }
                 }
               }
             });
       }
     }
-    return untold;
+    return unacknowledged;
   }
 
   /** Infers the messages of polls that reported only a count and an offset range. */
@@ -174,10 +174,15 @@ final class KafkaToolEvents {
   }
 
   private static void send(
-      StringBuilder events, String process, Message message, String type, Json told, String error) {
+      StringBuilder events,
+      String process,
+      Message message,
+      String type,
+      Json reported,
+      String error) {
     String key = ",\"key\":" + JsonWriter.toString(Json.of(message.log()));
     event(events, process, "invoke", "send", message.value(), key);
-    event(events, process, type, "send", told, key + error);
+    event(events, process, type, "send", reported, key + error);
   }
 
   private static void event(

@@ -50,7 +50,8 @@ final class LoggedEvents extends GeneratedTextStream {
   private static int eventStart(String line) {
     Matcher object = OBJECT.matcher(line);
     while (object.find()) {
-      if (HistoryFormat.isTold(line.substring(object.start(), objectEnd(line, object.start())))) {
+      if (HistoryFormat.containsEvent(
+          line.substring(object.start(), objectEnd(line, object.start())))) {
         return object.start();
       }
       object.region(objectEnd(line, object.start()), line.length());

@@ -44,7 +44,7 @@ final class MarkdownFences extends GeneratedTextStream {
 
   private static boolean holdsHistory(String content) {
     return HistoryFormat.DATA.matcher(content).lookingAt()
-        ? HistoryFormat.isTold(content)
+        ? HistoryFormat.containsEvent(content)
         : OperationTable.isAt(content);
   }
 

@@ -157,7 +157,7 @@ public enum Member {
   }
 
   /** Returns whether additional members with this meaning can safely be ignored. */
-  boolean isToldOnce() {
+  boolean allowsDuplicates() {
     return TOLD_ONCE.contains(this);
   }
 

@@ -59,8 +59,8 @@ final class OperationRecords {
   private final EventMaker maker;
   private boolean fractions;
 
-  private OperationRecords(Map<String, Member> told) {
-    names = new EventMembers(told);
+  private OperationRecords(Map<String, Member> memberMapping) {
+    names = new EventMembers(memberMapping);
     maker = new EventMaker(Map.of(), IndependentKeys::name, EventWords::plain, true);
   }
 
@@ -68,10 +68,10 @@ final class OperationRecords {
    * Reads the history in {@code file}, or returns empty if its first object is not an operation
    * record.
    */
-  static Optional<History> read(Path file, Map<String, Member> told) throws IOException {
+  static Optional<History> read(Path file, Map<String, Member> memberMapping) throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput objects = new LineInput(in);
-      OperationRecords records = new OperationRecords(told);
+      OperationRecords records = new OperationRecords(memberMapping);
       boolean found = objects.nextObject(file);
       if (!found || !records.isRecord(objects)) {
         return Optional.empty();
@@ -121,8 +121,8 @@ final class OperationRecords {
     if (call == null) {
       throw malformed("the operation has no Call", "give the time of its invocation");
     }
-    Json told = members.getOrDefault("return", Json.NULL);
-    fractions |= call instanceof Json.Real || told instanceof Json.Real;
+    Json reported = members.getOrDefault("return", Json.NULL);
+    fractions |= call instanceof Json.Real || reported instanceof Json.Real;
     String client = IndependentKeys.name(members.getOrDefault("process", Json.of(0)));
     Optional<Outcome> outcome =
         isEtcds
@@ -130,7 +130,7 @@ final class OperationRecords {
             : Optional.of(outcome(members, names.unread()));
     outcome.ifPresent(both ->
         operations.add(
-            new Operation(client == null ? "0" : client, call, told, both, line, column)));
+            new Operation(client == null ? "0" : client, call, reported, both, line, column)));
   }
 
   private static Json remove(Map<String, Json> members, String name) {
@@ -230,12 +230,12 @@ final class OperationRecords {
    * format.
    */
   private Outcome outcome(Map<String, Json> members, Map<String, Json> unread) {
-    if (!(members.get("f") instanceof Json.Text(String told))) {
+    if (!(members.get("f") instanceof Json.Text(String reported))) {
       throw malformed(
           "the input does not name an operation",
           "expected an input such as {\"op\":\"write\",\"key\":\"x\",\"value\":3}");
     }
-    String f = told.toLowerCase(Locale.ROOT);
+    String f = reported.toLowerCase(Locale.ROOT);
     boolean asks = ASKING.contains(Synonyms.usual(f));
     Json value = members.getOrDefault("value", Json.NULL);
     Json answer = members.getOrDefault("answer", Json.NULL);

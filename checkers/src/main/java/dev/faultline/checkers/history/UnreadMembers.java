@@ -58,7 +58,7 @@ final class UnreadMembers {
     private final Values done = new Values();
 
     /** The functions whose missing argument or result this member might hold. */
-    private final Set<String> unsaid = new HashSet<>();
+    private final Set<String> incompleteFunctions = new HashSet<>();
 
     /** For each written value, the values that this member had in those writes. */
     private final Map<Json, Set<Json>> written = new HashMap<>();
@@ -88,7 +88,7 @@ final class UnreadMembers {
   private final Map<String, Seen> members = new LinkedHashMap<>();
   private final boolean ofRecords;
   private final Map<Integer, Map<String, Json>> open = new LinkedHashMap<>();
-  private final Set<String> said = new HashSet<>();
+  private final Set<String> recognized = new HashSet<>();
 
   /**
    * Creates a tracker.
@@ -103,14 +103,14 @@ final class UnreadMembers {
   /** Records an invocation and its unrecognized members. */
   void invoked(Event invocation, Map<String, Json> unread) {
     open.put(invocation.process(), unread);
-    boolean isSaid = !(invocation.value() instanceof Json.Null);
-    if (isSaid) {
-      said(invocation.f());
+    boolean hasValue = !(invocation.value() instanceof Json.Null);
+    if (hasValue) {
+      markRecognized(invocation.f());
     }
     unread.forEach((name, value) -> {
       Seen member = members.computeIfAbsent(name, unused -> new Seen());
-      if (!isSaid && EventMaker.needsArgument(invocation.f())) {
-        member.unsaid.add(invocation.f());
+      if (!hasValue && EventMaker.needsArgument(invocation.f())) {
+        member.incompleteFunctions.add(invocation.f());
       }
       if (mayDivide(value)) {
         member.invoked.add(value);
@@ -135,7 +135,7 @@ final class UnreadMembers {
         return;
       }
       if (answers && completion.value() instanceof Json.Null) {
-        member.unsaid.add(completion.f());
+        member.incompleteFunctions.add(completion.f());
       }
       if (value instanceof Json.Int(long code)
           && name.toLowerCase(Locale.ROOT).contains("status")) {
@@ -147,8 +147,8 @@ final class UnreadMembers {
   }
 
   /** Records that an operation with the function {@code f} had a recognized argument or result. */
-  void said(String f) {
-    said.add(f);
+  void markRecognized(String f) {
+    recognized.add(f);
   }
 
   /**
@@ -161,7 +161,8 @@ final class UnreadMembers {
     for (Map.Entry<String, Seen> each : members.entrySet()) {
       Seen member = each.getValue();
       boolean remarks = Member.remarks(each.getKey());
-      boolean says = (!remarks && member.done.divide()) || !said.containsAll(member.unsaid);
+      boolean says =
+          (!remarks && member.done.divide()) || !recognized.containsAll(member.incompleteFunctions);
       if (says || (!remarks && member.invoked.divide())) {
         names.add('"' + each.getKey() + '"');
         ofValid |= says || !member.crosses;

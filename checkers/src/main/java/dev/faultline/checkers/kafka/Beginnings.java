@@ -23,7 +23,7 @@ final class Beginnings {
   private final List<LogOperation> operations;
 
   /** Indeterminate polls, which may have consumed messages without reporting them. */
-  private final List<LogOperation> untold;
+  private final List<LogOperation> indeterminatePolls;
 
   private @Nullable String undecided;
 
@@ -31,7 +31,7 @@ final class Beginnings {
     this.partitions = partitions;
     this.complaints = complaints;
     this.operations = operations;
-    untold =
+    indeterminatePolls =
         operations.stream()
             .filter(each -> each.isPolling() && !each.isOk() && !each.isAborted())
             .toList();
@@ -58,7 +58,7 @@ final class Beginnings {
   private void check(Log log, Message first, boolean known) {
     // An indeterminate poll may have consumed messages, after which other polls continued.
     int unanswered =
-        untold.stream()
+        indeterminatePolls.stream()
             .filter(poll -> poll.invocation() < first.polledBy)
             .mapToInt(LogOperation::completion)
             .max()
@@ -97,7 +97,7 @@ final class Beginnings {
                   .formatted(
                       Complaints.text(message.value),
                       message.offset,
-                      complaints.who(message.toldBy),
+                      complaints.who(message.reportedBy),
                       first.offset,
                       complaints.who(first.polledBy)),
           message.sentBy,

@@ -124,7 +124,7 @@ final class Consumers {
                     .formatted(
                         Complaints.text(message.value),
                         message.offset,
-                        complaints.who(message.toldBy),
+                        complaints.who(message.reportedBy),
                         moved(last, next),
                         message.polledInVain ? "only an aborted transaction" : "no consumer"),
             message.sentBy);

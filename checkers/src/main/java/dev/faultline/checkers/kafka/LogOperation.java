@@ -88,20 +88,21 @@ record LogOperation(
     String f = canonical(history.f(invocation));
     String key = Objects.requireNonNullElse(history.key(invocation), "");
     List<Json> asked = steps(f, key, history.value(invocation));
-    List<Json> told = isOpen ? List.of() : steps(f, key, history.value(last));
+    List<Json> reported = isOpen ? List.of() : steps(f, key, history.value(last));
     List<Sent> sent = new ArrayList<>();
     List<Polled> polled = new ArrayList<>();
     boolean polls = false;
     for (int i = 0; i < asked.size(); i++) {
       List<Json> step = parts(asked.get(i));
-      List<Json> answer = i < told.size() ? parts(told.get(i)) : List.of();
+      List<Json> answer = i < reported.size() ? parts(reported.get(i)) : List.of();
       if (isNamed(step, POLL)) {
         polls = true;
         if (answer.size() > 1) {
           addPolled(i, key, answer.get(1), polled);
         }
       } else if (isNamed(step, SEND) && step.size() > 2) {
-        long offset = answer.size() > 2 ? toldOffset(outcome, step.get(2), answer.get(2)) : UNKNOWN;
+        long offset =
+            answer.size() > 2 ? reportedOffset(outcome, step.get(2), answer.get(2)) : UNKNOWN;
         sent.add(new Sent(text(step.get(1)), step.get(2), offset));
       }
     }
@@ -202,16 +203,17 @@ record LogOperation(
    * Returns the offset that was reported to the producer, or {@code UNKNOWN}. An unsuccessful send
    * may merely repeat its value, which is not an offset.
    */
-  private static long toldOffset(EventType outcome, Json message, Json told) {
-    List<Json> pair = parts(told);
-    boolean tells = outcome == EventType.OK || (pair.size() == 2 && pair.getLast().equals(message));
-    return tells ? offset(told) : UNKNOWN;
+  private static long reportedOffset(EventType outcome, Json message, Json reported) {
+    List<Json> pair = parts(reported);
+    boolean hasOffset =
+        outcome == EventType.OK || (pair.size() == 2 && pair.getLast().equals(message));
+    return hasOffset ? offset(reported) : UNKNOWN;
   }
 
   /** Extracts the offset from {@code [offset, value]}, {@code {"offset": n}} or a bare integer. */
-  private static long offset(Json told) {
-    List<Json> pair = parts(told);
-    Json offset = pair.size() == 2 ? pair.getFirst() : told;
+  private static long offset(Json reported) {
+    List<Json> pair = parts(reported);
+    Json offset = pair.size() == 2 ? pair.getFirst() : reported;
     offset = offset instanceof Json.Obj ? Members.member(offset, OFFSET) : offset;
     return offset instanceof Json.Int(long number) ? number : UNKNOWN;
   }

@@ -23,7 +23,7 @@ final class Message {
   long offset = LogOperation.UNKNOWN;
 
   /** The first event that reported its offset. */
-  int toldBy = -1;
+  int reportedBy = -1;
 
   /** The completion of the first operation that polled it and did not abort. */
   int polledBy = -1;

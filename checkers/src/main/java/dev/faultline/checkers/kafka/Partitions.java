@@ -15,7 +15,7 @@ import java.util.NavigableMap;
  */
 final class Partitions {
   /** A message that was reported at the same offset as another message, {@code there}. */
-  private record Replaced(Log log, long offset, Message message, int toldBy, Message there) {}
+  private record Replaced(Log log, long offset, Message message, int reportedBy, Message there) {}
 
   private final List<Replaced> replaced = new ArrayList<>();
   private final History history;
@@ -176,7 +176,7 @@ final class Partitions {
                     .formatted(
                         Complaints.text(message.value),
                         each.offset(),
-                        complaints.who(each.toldBy()),
+                        complaints.who(each.reportedBy()),
                         complaints.who(there.polledBy),
                         Complaints.text(there.value)),
             message.sentBy,
@@ -193,7 +193,7 @@ final class Partitions {
     Message other = log.byOffset.putIfAbsent(offset, message);
     if (other != null && other != message) {
       replaced.add(new Replaced(log, offset, message, event, other));
-      replaced.add(new Replaced(log, offset, other, other.toldBy, message));
+      replaced.add(new Replaced(log, offset, other, other.reportedBy, message));
       complaints.add(
           LogAnomaly.INCONSISTENT_OFFSETS,
           log,
@@ -212,7 +212,7 @@ final class Partitions {
         message.offset != LogOperation.UNKNOWN && message.offset != offset && !message.repeated;
     if (message.offset == LogOperation.UNKNOWN) {
       message.offset = offset;
-      message.toldBy = event;
+      message.reportedBy = event;
     }
   }
 }

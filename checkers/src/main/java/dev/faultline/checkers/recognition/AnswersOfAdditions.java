@@ -25,19 +25,19 @@ final class AnswersOfAdditions {
 
   private final Set<Json> amounts = new HashSet<>();
   private boolean anyWithAmount;
-  private boolean toldOthers;
-  private boolean toldNothingYet;
-  private boolean toldLess;
+  private boolean returnedOtherValue;
+  private boolean returnedZero;
+  private boolean returnedLess;
   private long least = Long.MAX_VALUE;
 
   /**
    * Records the invocation of an addition.
    *
    * @param amount the amount that is added
-   * @param told the event's raw value, which is null if the amount is implicit
+   * @param argument the event's raw value, which is null if the amount is implicit
    */
-  void asked(Json amount, Json told) {
-    anyWithAmount |= !(told instanceof Json.Null);
+  void asked(Json amount, Json argument) {
+    anyWithAmount |= !(argument instanceof Json.Null);
     least = amount instanceof Json.Int(long number) ? Math.min(least, number) : least;
     if (amounts.size() < MAX_AMOUNTS) {
       amounts.add(amount);
@@ -46,9 +46,9 @@ final class AnswersOfAdditions {
 
   void answered(Json answer) {
     if (answer instanceof Json.Int(long number) && amounts.size() < MAX_AMOUNTS) {
-      toldOthers |= !anyWithAmount || !amounts.contains(answer);
-      toldNothingYet |= number == 0 && !amounts.contains(answer);
-      toldLess |= 0 < number && number < least;
+      returnedOtherValue |= !anyWithAmount || !amounts.contains(answer);
+      returnedZero |= number == 0 && !amounts.contains(answer);
+      returnedLess |= 0 < number && number < least;
     }
   }
 
@@ -58,8 +58,8 @@ final class AnswersOfAdditions {
    */
   List<Candidate> candidates(String model, String reason) {
     List<Candidate> all = new ArrayList<>();
-    if (toldOthers && !toldLess) {
-      boolean before = toldNothingYet && model.equals("counter");
+    if (returnedOtherValue && !returnedLess) {
+      boolean before = returnedZero && model.equals("counter");
       all.add(
           new Linearizable(
               model + (before ? "=before" : "=after"),

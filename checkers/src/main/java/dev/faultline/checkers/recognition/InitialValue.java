@@ -27,27 +27,27 @@ final class InitialValue {
   /** The non-empty values that were read from registers before their first write. */
   private final Map<Object, Json> found = new HashMap<>();
 
-  private @Nullable Json told;
+  private @Nullable Json observed;
   private @Nullable Json possible;
   private boolean contradicts;
   private boolean nullWasRead;
   private @Nullable Object last;
 
   void changes(Object register) {
-    if (told == null && !register.equals(last) && written.size() < MAX_REGISTERS) {
+    if (observed == null && !register.equals(last) && written.size() < MAX_REGISTERS) {
       last = register;
       written.add(register);
     }
   }
 
   void read(Object register, Json value) {
-    if (told != null) {
+    if (observed != null) {
       return;
     }
     boolean standsForNothing = standsForNothing(value);
     if (written.size() < MAX_REGISTERS && !written.contains(register)) {
       if (standsForNothing) {
-        told = value;
+        observed = value;
       } else {
         Json before = found.putIfAbsent(register, value);
         contradicts |= before != null && !before.equals(value);
@@ -62,7 +62,7 @@ final class InitialValue {
   /** Returns the possible initial values, most likely first. */
   List<Json> values() {
     Set<Json> different = new HashSet<>(found.values());
-    return told == null
+    return observed == null
             && !contradicts
             && different.size() == 1
             && !written.isEmpty()
@@ -76,8 +76,8 @@ final class InitialValue {
    * others.
    */
   List<Json> valuesForNothing() {
-    if (told != null) {
-      return List.of(told);
+    if (observed != null) {
+      return List.of(observed);
     }
     boolean several = contradicts || new HashSet<>(found.values()).size() > 1;
     return several || nullWasRead || possible == null
@@ -90,7 +90,7 @@ final class InitialValue {
    * returned. An empty register indicates a new database, and rules this out.
    */
   boolean maySeveralBe() {
-    return told == null && !contradicts && found.size() > 1;
+    return observed == null && !contradicts && found.size() > 1;
   }
 
   private static boolean standsForNothing(Json value) {

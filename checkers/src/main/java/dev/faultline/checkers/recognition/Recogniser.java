@@ -135,15 +135,15 @@ public final class Recogniser {
    *
    * @param called the event's function
    * @param key the operation's key, or null
-   * @param told the argument or result
+   * @param reported the argument or result
    */
-  public void see(EventType type, String called, @Nullable String key, Json told) {
+  public void see(EventType type, String called, @Nullable String key, Json reported) {
     if (type != EventType.INVOKE && type != EventType.OK) {
       return;
     }
     functions.add(called);
     String f = Synonyms.usual(called);
-    Json value = type == EventType.INVOKE ? Synonyms.argument(called, told) : told;
+    Json value = type == EventType.INVOKE ? Synonyms.argument(called, reported) : reported;
     ValueForm.FunctionSignature shape =
         shapes.computeIfAbsent(f, unused -> new ValueForm.FunctionSignature());
     ValueForm form = ValueForm.of(value);
@@ -153,7 +153,7 @@ public final class Recogniser {
       if (answers) {
         sums.answered(value);
       } else {
-        sums.asked(value, told);
+        sums.asked(value, reported);
       }
     }
     sendsOrPolls |= KafkaChecker.sendsOrPolls(f, value);
@@ -179,7 +179,7 @@ public final class Recogniser {
   /** Returns the models that fit the events seen so far. */
   public Recognition recognition() {
     boolean isComplete =
-        !calls("read", "write", "cas", "delete") || !readsRows() || tellsVersions(shape("write"));
+        !calls("read", "write", "cas", "delete") || !readsRows() || returnsVersions(shape("write"));
     return new Recognition(candidates(), new TreeSet<>(functions), isComplete);
   }
 
@@ -323,7 +323,7 @@ public final class Recogniser {
     ValueForm.FunctionSignature read = shape("read");
     ValueForm.FunctionSignature write = shape("write");
     boolean paired = read.answers.isEmpty() || read.answersOnly(VERSIONS);
-    if (paired && (leavesRoomForVersions() || tellsVersions(write))) {
+    if (paired && (leavesRoomForVersions() || returnsVersions(write))) {
       return one("versioned-register", "values come with versions");
     }
     if (!readsRows()) {
@@ -372,7 +372,7 @@ public final class Recogniser {
         && EnumSet.of(UNVERSIONED, NOTHING).containsAll(arguments);
   }
 
-  private static boolean tellsVersions(ValueForm.FunctionSignature write) {
+  private static boolean returnsVersions(ValueForm.FunctionSignature write) {
     return !write.takesAny(LISTS) && write.answersOnly(EnumSet.of(VERSIONED));
   }
 
@@ -390,10 +390,10 @@ public final class Recogniser {
     if (unwrappedReads.contains(MAP)) {
       return List.of();
     }
-    boolean tellsMembers =
+    boolean returnsMembers =
         shapes.keySet().stream().anyMatch(Set.of("remove", "delete", "contains")::contains)
             || unwrappedReads.stream().anyMatch(LISTS::contains);
-    if (tellsMembers) {
+    if (returnsMembers) {
       return shapes.containsKey("add-and-get")
           ? List.of()
           : orInTheEnd(

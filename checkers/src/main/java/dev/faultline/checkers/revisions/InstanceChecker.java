@@ -161,7 +161,7 @@ final class InstanceChecker {
               .forEach(name -> registered(sent, event, name));
       case Json.Obj(Map<String, Json> found) when f.equals("read") -> read(sent, event, found);
       case Json.Array(List<Json> parts) when f.equals("watch") ->
-          parts.forEach(part -> told(event, Part.of(part)));
+          parts.forEach(part -> recordChanges(event, Part.of(part)));
       default -> {
         // Other operations reveal nothing about current registrations.
       }
@@ -214,7 +214,7 @@ final class InstanceChecker {
     instance.lastWordNanos = history.timeNanos(event);
   }
 
-  private void told(int event, Part part) {
+  private void recordChanges(int event, Part part) {
     part.changes()
         .forEach((name, value) -> {
           Instance instance = value.equals(Json.NULL) ? instances.get(name) : null;

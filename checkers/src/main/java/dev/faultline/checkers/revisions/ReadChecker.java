@@ -45,7 +45,7 @@ record ReadChecker(KnownChanges known) {
     if (objection != null) {
       throw new InvariantViolation(
           objection.kind(),
-          told(read, key, value) + objection.why(),
+          describeRead(read, key, value) + objection.why(),
           seen(read, key, value),
           writer.invocation,
           read.invocation());
@@ -113,7 +113,11 @@ record ReadChecker(KnownChanges known) {
         together.isEmpty() ? RevisionAnomaly.STALE_READ : RevisionAnomaly.TORN_WRITE,
         "%s, although client %d %s at revision %d%s"
             .formatted(
-                told(read, key, seen), missed.process(), change, missed.revision(), together),
+                describeRead(read, key, seen),
+                missed.process(),
+                change,
+                missed.revision(),
+                together),
         seen(read, key, seen).withRevisions(read.revision(), missed.revision()),
         missed.invocation(),
         read.invocation());
@@ -123,7 +127,7 @@ record ReadChecker(KnownChanges known) {
     return About.NOTHING.withRevisions(read.revision()).withValue(key, value);
   }
 
-  static String told(Read read, String key, Json value) {
+  static String describeRead(Read read, String key, Json value) {
     return "client %d read %s at revision %d"
         .formatted(read.process(), text(key, value), read.revision());
   }

@@ -43,7 +43,7 @@ final class Recorded {
    * The highest revision returned to any client so far. {@code floors} holds its value at the
    * invocation of each read.
    */
-  private long told;
+  private long highestRevision;
 
   private final Map<Integer, Long> floors = new HashMap<>();
 
@@ -52,7 +52,7 @@ final class Recorded {
     for (int i = 0; i < history.size(); i++) {
       switch (history.type(i)) {
         case INVOKE -> invoked(i);
-        case OK -> told = Math.max(told, answered(i));
+        case OK -> highestRevision = Math.max(highestRevision, answered(i));
         case FAIL, INFO -> {
           // These reveal nothing about the store.
         }
@@ -75,9 +75,9 @@ final class Recorded {
 
   private void invoked(int event) {
     switch (history.f(event)) {
-      case "write", LEASED_WRITE -> writes.add(new Write(history, event, told));
+      case "write", LEASED_WRITE -> writes.add(new Write(history, event, highestRevision));
       case "compact" -> compactions.put(event, number(history.value(event)));
-      case "read" -> floors.put(event, told);
+      case "read" -> floors.put(event, highestRevision);
       default -> {
         // Other operations are handled at their completion.
       }
@@ -135,11 +135,11 @@ final class Recorded {
   }
 
   private List<Part> parts(int event) {
-    if (!(history.value(event) instanceof Json.Array(List<Json> told))) {
+    if (!(history.value(event) instanceof Json.Array(List<Json> reported))) {
       malformed = event;
       return List.of();
     }
-    List<Part> parts = told.stream().map(Part::of).toList();
+    List<Part> parts = reported.stream().map(Part::of).toList();
     malformed = parts.contains(Part.MALFORMED) ? event : malformed;
     return parts;
   }
@@ -212,8 +212,8 @@ final class Recorded {
     static final Part MALFORMED = new Part(Write.UNKNOWN, Map.of(), null);
 
     /** Parses {@code [revision, changes]} or {@code [revision, changes, previous]}. */
-    static Part of(Json told) {
-      return told instanceof Json.Array(List<Json> items)
+    static Part of(Json reported) {
+      return reported instanceof Json.Array(List<Json> items)
               && items.size() >= 2
               && items.get(0) instanceof Json.Int(long revision)
               && items.get(1) instanceof Json.Obj(Map<String, Json> changes)

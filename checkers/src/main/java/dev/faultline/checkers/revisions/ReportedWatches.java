@@ -119,8 +119,8 @@ public final class ReportedWatches {
     boolean many = Json.of(true).equals(member(request, "WithPrefix"));
     long from = number(request, "Revision");
     long last = 0;
-    long toldUntil = 0;
-    Map<Long, Map<String, Json>> told = new HashMap<>();
+    long reportedUntil = 0;
+    Map<Long, Map<String, Json>> reported = new HashMap<>();
     for (Json response : elements(watch, "Responses")) {
       for (Json event : elements(response, "Events")) {
         long revision = number(event, "Revision");
@@ -138,7 +138,7 @@ public final class ReportedWatches {
             text(event, "Type").startsWith("put")
                 ? EtcdRecord.value(member(event, "Value"))
                 : Json.NULL;
-        if (told.computeIfAbsent(revision, unused -> new HashMap<>()).put(key, value) != null) {
+        if (reported.computeIfAbsent(revision, unused -> new HashMap<>()).put(key, value) != null) {
           violated(
               RevisionAnomaly.REPEATED_CHANGE,
               who + " delivered the change of " + key + " twice at revision " + revision,
@@ -147,10 +147,10 @@ public final class ReportedWatches {
         }
       }
       if (Json.of(true).equals(member(response, "IsProgressNotify"))) {
-        toldUntil = Math.max(toldUntil, number(response, "Revision") + 1);
+        reportedUntil = Math.max(reportedUntil, number(response, "Revision") + 1);
       }
     }
-    long complete = Math.max(toldUntil, last);
+    long complete = Math.max(reportedUntil, last);
     if (from == 0 || complete < from) {
       return;
     }
@@ -159,7 +159,7 @@ public final class ReportedWatches {
         .subMap(from, complete + 1)
         .forEach((revision, changed) ->
             changed.forEach((key, change) -> {
-              Json seen = told.getOrDefault(revision, Map.of()).get(key);
+              Json seen = reported.getOrDefault(revision, Map.of()).get(key);
               boolean isAsked = many ? key.startsWith(prefix) : key.equals(prefix);
               if (isAsked
                   && (seen != null || revision < complete)

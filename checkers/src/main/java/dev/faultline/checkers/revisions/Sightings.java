@@ -79,7 +79,7 @@ final class Sightings {
                 RevisionAnomaly.STALE_READ,
                 "%s, although client %d had read %s at revision %d"
                     .formatted(
-                        ReadChecker.told(read, key, value),
+                        ReadChecker.describeRead(read, key, value),
                         other.process(),
                         ReadChecker.text(key, before.getValue().value()),
                         other.revision()),

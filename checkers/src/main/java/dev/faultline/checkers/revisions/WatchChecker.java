@@ -37,7 +37,7 @@ final class WatchChecker {
    */
   static void order(Watch watch) {
     long last = watch.from() - 1;
-    Map<String, Json> toldOfLast = Map.of();
+    Map<String, Json> lastReported = Map.of();
     for (Part part : watch.parts()) {
       RevisionAnomaly kind = RevisionAnomaly.REPEATED_CHANGE;
       String how = null;
@@ -52,13 +52,13 @@ final class WatchChecker {
         kind = RevisionAnomaly.DISORDERED_CHANGE;
         how = " after revision " + last;
       } else if (part.revision() == last) {
-        how = again(toldOfLast, part);
+        how = again(lastReported, part);
       }
       if (how != null) {
-        throw told(watch, part.revision(), part.changes(), new Objection(kind, how), -1);
+        throw violation(watch, part.revision(), part.changes(), new Objection(kind, how), -1);
       }
       last = part.revision();
-      toldOfLast = part.changes();
+      lastReported = part.changes();
     }
   }
 
@@ -96,7 +96,7 @@ final class WatchChecker {
   private void set(Watch watch, long revision, String key, Json value) {
     Write writer = known.writer(key, value);
     if (writer == null) {
-      throw told(
+      throw violation(
           watch, revision, Map.of(key, value), garbage(", but no client wrote that value"), -1);
     }
     Objection why = writer.objection(revision, revision, watch.completion());
@@ -110,7 +110,7 @@ final class WatchChecker {
                   .formatted(writer.process, other.process()));
     }
     if (why != null) {
-      throw told(watch, revision, Map.of(key, value), why, writer.invocation);
+      throw violation(watch, revision, Map.of(key, value), why, writer.invocation);
     }
     if (!isLocated) {
       writer.revision = revision;
@@ -138,7 +138,7 @@ final class WatchChecker {
       }
       if (why != null) {
         int other = owner == null ? -1 : owner.invocation;
-        throw told(watch, revision, Map.of(key, Json.NULL), why, other);
+        throw violation(watch, revision, Map.of(key, Json.NULL), why, other);
       }
     }
     if (there == null || !there.isEvent()) {
@@ -153,14 +153,16 @@ final class WatchChecker {
 
   /** Checks that {@code watch} skipped no change. */
   void missing(Watch watch) {
-    Map<Long, Map<String, Json>> told = new HashMap<>();
+    Map<Long, Map<String, Json>> reported = new HashMap<>();
     for (Part part : watch.parts()) {
-      told.computeIfAbsent(part.revision(), unused -> new LinkedHashMap<>()).putAll(part.changes());
+      reported
+          .computeIfAbsent(part.revision(), unused -> new LinkedHashMap<>())
+          .putAll(part.changes());
     }
     known
         .between(watch.from(), watch.through())
         .forEach((revision, changes) -> {
-          Map<String, Json> there = told.getOrDefault(revision, Map.of());
+          Map<String, Json> there = reported.getOrDefault(revision, Map.of());
           changes.forEach((key, change) -> {
             if (change.isEvent() && key.startsWith(watch.prefix()) && !there.containsKey(key)) {
               throw missed(watch, key, change, there);
@@ -217,15 +219,15 @@ final class WatchChecker {
    *
    * @param held the key's last value according to this watch, or null if it delivered none
    */
-  private void previous(Watch watch, Part part, String key, Json told, @Nullable Json held) {
-    boolean isSilent = told.equals(Json.NULL);
+  private void previous(Watch watch, Part part, String key, Json reported, @Nullable Json held) {
+    boolean isSilent = reported.equals(Json.NULL);
     if (isSilent
         && (held == null || recorded.mayBeCompacted(part.revision(), watch.completion()))) {
       return;
     }
     Change last = known.last(key, part.revision() - 1);
     Json expected = held != null ? held : last == null ? Json.NULL : last.value();
-    Write writer = isSilent ? null : known.writer(key, told);
+    Write writer = isSilent ? null : known.writer(key, reported);
     boolean isLater =
         writer != null
             && (writer.revision == Write.UNKNOWN
@@ -233,12 +235,12 @@ final class WatchChecker {
                     && writer.revision > last.revision()
                     && writer.revision < part.revision()));
     // Without an earlier event of the key, the value may come from a write after the last known.
-    if (!told.equals(expected) && (held != null || !isLater)) {
+    if (!reported.equals(expected) && (held != null || !isLater)) {
       throw new InvariantViolation(
           RevisionAnomaly.WRONG_PREVIOUS_VALUE,
           "client %d's watch reported that %s was %s before revision %d, but it was %s"
-              .formatted(watch.process(), key, text(told), part.revision(), text(expected)),
-          About.NOTHING.withRevisions(part.revision()).withValue(key, told),
+              .formatted(watch.process(), key, text(reported), part.revision(), text(expected)),
+          About.NOTHING.withRevisions(part.revision()).withValue(key, reported),
           last == null ? -1 : last.invocation(),
           watch.invocation());
     }
@@ -248,7 +250,7 @@ final class WatchChecker {
     return held.equals(Json.NULL) ? "absent" : JsonWriter.toString(held);
   }
 
-  private static InvariantViolation told(
+  private static InvariantViolation violation(
       Watch watch, long revision, Map<String, Json> changes, Objection objection, int other) {
     return new InvariantViolation(
         objection.kind(),

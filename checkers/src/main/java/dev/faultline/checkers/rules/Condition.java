@@ -44,11 +44,11 @@ public record Condition(String text) {
   public boolean holdsFor(Json answer) {
     Matcher parts = parts(text);
     String relation = parts.group(1) == null ? "=" : parts.group(1);
-    String told = told(answer);
+    String description = describeAnswer(answer);
     BigDecimal wanted = number(parts.group(2));
-    BigDecimal found = answer instanceof Json.Null ? null : number(told);
+    BigDecimal found = answer instanceof Json.Null ? null : number(description);
     if (wanted == null || found == null) {
-      boolean isSame = told.equals(parts.group(2));
+      boolean isSame = description.equals(parts.group(2));
       return relation.equals("!=") ? !isSame : relation.equals("=") && isSame;
     }
     int order = found.compareTo(wanted);
@@ -63,7 +63,7 @@ public record Condition(String text) {
   }
 
   /** Formats {@code answer} as it would be written in a condition, with strings unquoted. */
-  static String told(Json answer) {
+  static String describeAnswer(Json answer) {
     return answer instanceof Json.Text(String text) ? text.strip() : JsonWriter.toString(answer);
   }
 

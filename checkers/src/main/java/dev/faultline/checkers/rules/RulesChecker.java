@@ -97,12 +97,12 @@ public final class RulesChecker implements Checker {
         .formatted(
             request.isEmpty() ? "the query" : request,
             field.isEmpty() ? "" : field + "=",
-            Condition.told(history.value(completion)),
+            Condition.describeAnswer(history.value(completion)),
             condition(history, completion));
   }
 
   private static Condition condition(History history, int completion) {
-    return new Condition(Condition.told(history.value(history.counterpart(completion))));
+    return new Condition(Condition.describeAnswer(history.value(history.counterpart(completion))));
   }
 
   /**

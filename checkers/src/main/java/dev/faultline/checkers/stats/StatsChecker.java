@@ -194,7 +194,7 @@ public final class StatsChecker implements Checker {
             faults.windows().stream().filter(window -> window.fault().equals(kind)).toList();
         if (windows.isEmpty()) {
           reasons.add("the planned fault " + kind + " never began");
-        } else if (windows.stream().noneMatch(Vacuity::tellsOfItself)) {
+        } else if (windows.stream().noneMatch(Vacuity::wasApplied)) {
           reasons.add("the planned fault " + kind + " never took effect" + because(windows));
         }
       }
@@ -203,7 +203,7 @@ public final class StatsChecker implements Checker {
     /**
      * Returns whether the fault was applied. An ineffective fault is already reported separately.
      */
-    private static boolean tellsOfItself(FaultWindow window) {
+    private static boolean wasApplied(FaultWindow window) {
       return window.effect() == FaultWindow.Effect.EFFECTIVE
           || window.effect() == FaultWindow.Effect.INEFFECTIVE;
     }
@@ -260,11 +260,11 @@ public final class StatsChecker implements Checker {
                   ": %,d ended with %s%s",
                   errors.size(),
                   errors.getFirst().code(),
-                  said(errors.getFirst())))
+                  describeError(errors.getFirst())))
           .orElse("");
     }
 
-    private static String said(OperationError error) {
+    private static String describeError(OperationError error) {
       String line = error.message().lines().findFirst().orElse("");
       return line.isBlank() || line.equals(error.code())
           ? ""

@@ -40,7 +40,7 @@ class AscentTest {
       if (history.type(i) == EventType.INVOKE) {
         ascent.invoked(i);
       } else {
-        found |= ascent.told(i, number(history, i)).isPresent();
+        found |= ascent.completed(i, number(history, i)).isPresent();
       }
     }
     return found;

@@ -42,7 +42,7 @@ public final class Faultline {
    * @throws NotReadyException if the cluster cannot be started on this machine
    */
   public static Report run(Consumer<ScenarioBuilder> scenario) {
-    return run(said(scenario), List.of());
+    return run(configure(scenario), List.of());
   }
 
   /**
@@ -57,10 +57,10 @@ public final class Faultline {
    * @throws NotReadyException if the cluster cannot be started on this machine
    */
   public static Cluster start(Consumer<ScenarioBuilder> scenario) {
-    return Cluster.start(said(scenario), List.of());
+    return Cluster.start(configure(scenario), List.of());
   }
 
-  private static ScenarioBuilder said(Consumer<ScenarioBuilder> scenario) {
+  private static ScenarioBuilder configure(Consumer<ScenarioBuilder> scenario) {
     ScenarioBuilder builder = new ScenarioBuilder();
     scenario.accept(builder);
     return builder;
@@ -127,9 +127,9 @@ public final class Faultline {
    * clean} deletes.
    */
   static Path runs() {
-    String said = System.getProperty(RUNS, "");
-    if (!said.isBlank()) {
-      return Path.of(said);
+    String property = System.getProperty(RUNS, "");
+    if (!property.isBlank()) {
+      return Path.of(property);
     }
     boolean gradle =
         Stream.of("build.gradle", "build.gradle.kts").anyMatch(file -> Files.exists(Path.of(file)));

@@ -124,8 +124,8 @@ public final class ScenarioBuilder {
    */
   Scenario build() {
     try {
-      GivenOptions said = GivenOptions.ofOptions(options);
-      return Scenario.resolve(file == null ? said : GivenOptions.read(file).overlaidWith(said));
+      GivenOptions given = GivenOptions.ofOptions(options);
+      return Scenario.resolve(file == null ? given : GivenOptions.read(file).overlaidWith(given));
     } catch (UserError e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (IOException e) {

@@ -31,8 +31,8 @@ public record CompiledSource(Path directory, String mainClass) {
   public static final class DoesNotCompileException extends Exception {
     private static final long serialVersionUID = 1L;
 
-    DoesNotCompileException(String said) {
-      super(said);
+    DoesNotCompileException(String diagnostics) {
+      super(diagnostics);
     }
   }
 
@@ -86,7 +86,7 @@ public record CompiledSource(Path directory, String mainClass) {
               + " has no compiler; set JAVA_HOME to a full JDK, or compile the source yourself");
     }
     Path work = directoryIn(directoryOf(kept));
-    StringWriter said = new StringWriter();
+    StringWriter diagnostics = new StringWriter();
     List<String> options = new ArrayList<>(more);
     options.addAll(
         List.of(
@@ -100,9 +100,9 @@ public record CompiledSource(Path directory, String mainClass) {
             directoryOf(source).toString()));
     try (var files = compiler.getStandardFileManager(null, null, StandardCharsets.UTF_8)) {
       if (!compiler
-          .getTask(said, files, null, options, null, files.getJavaFileObjects(source))
+          .getTask(diagnostics, files, null, options, null, files.getJavaFileObjects(source))
           .call()) {
-        throw new DoesNotCompileException(said.toString());
+        throw new DoesNotCompileException(diagnostics.toString());
       }
     } finally {
       FileTree.deleteOnExit(work); // No effect if the move below succeeds.

@@ -99,38 +99,38 @@ final class YamlReader {
    * Translates a parser error, which describes the parser's state, into advice on what to change.
    */
   private static UserError mistake(Path file, JacksonException e) {
-    String said = e.getOriginalMessage();
+    String message = e.getOriginalMessage();
     List<String> places =
         PLACE_IN_MESSAGE
-            .matcher(said)
+            .matcher(message)
             .results()
             .map(place -> file + ":" + place.group(1) + ":" + place.group(2))
             .toList();
     String begun = places.isEmpty() ? where(file, e.getLocation()) : places.getFirst();
     String gaveUp = places.isEmpty() ? begun : places.getLast();
-    if (said.contains("(TAB)")) {
+    if (message.contains("(TAB)")) {
       return noYaml(gaveUp, "this line is indented with a tab; use spaces");
     }
-    if (said.contains("cannot start any token")) {
+    if (message.contains("cannot start any token")) {
       return noYaml(gaveUp, "a value that starts with this character needs quotes");
     }
-    if (said.startsWith("mapping values")) {
+    if (message.startsWith("mapping values")) {
       return noYaml(
           gaveUp,
           "unexpected ':'; put quotes around the value, or check the indentation of this line");
     }
-    if (said.contains("quoted scalar")) {
+    if (message.contains("quoted scalar")) {
       return noYaml(begun, "this quote is never closed");
     }
-    if (said.startsWith("while parsing a flow")) {
+    if (message.startsWith("while parsing a flow")) {
       return noYaml(begun, "this bracket is never closed, or a comma is missing after it");
     }
-    if (said.contains("expected ':'")) {
+    if (message.contains("expected ':'")) {
       return noYaml(begun, "a ':' is missing after this key");
     }
-    return said.contains("expected <block end>")
+    return message.contains("expected <block end>")
         ? noYaml(gaveUp, "unexpected text; check the indentation and the quotes of this line")
-        : noYaml(gaveUp, said.lines().findFirst().orElse("?"));
+        : noYaml(gaveUp, message.lines().findFirst().orElse("?"));
   }
 
   private static UserError noYaml(String where, String why) {
@@ -213,9 +213,9 @@ final class YamlReader {
    * lists, so those of scalars are read from the text.
    */
   private @Nullable String anchor() {
-    @Nullable String told = yaml.getObjectId();
-    if (told != null) {
-      return told;
+    @Nullable String objectId = yaml.getObjectId();
+    if (objectId != null) {
+      return objectId;
     }
     Matcher written =
         ANCHOR.matcher(text).region(offset(yaml.currentTokenLocation()), text.length());

@@ -183,11 +183,11 @@ final class CampaignCommand extends FaultlineCommand {
   }
 
   private Campaign plan(String name, RunOutput screen) throws IOException {
-    CampaignFile said = CampaignFile.read(name);
+    CampaignFile campaignFile = CampaignFile.read(name);
     CampaignFile file =
         seeds == null
-            ? said
-            : said.withSeeds(
+            ? campaignFile
+            : campaignFile.withSeeds(
                 read("--seeds", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
     Map<ScenarioKey<?>, String> stronger = ScenarioOptions.commandLine(spec);
     String given = stronger.remove(Scenario.SEED);

@@ -42,7 +42,7 @@ final class CampaignMergeCommand extends FaultlineCommand {
     RunOutput screen = new RunOutput(err());
     CampaignMerge merge = new CampaignMerge(parts);
     Kept merged = merge.into(output.out);
-    ShardOptions.tellMissing(merge.missing(), screen);
+    ShardOptions.reportMissing(merge.missing(), screen);
     CampaignComparison comparison =
         new CampaignComparison(merged, output.earlier(merged.campaign()));
     CampaignReports.write(comparison);

@@ -420,7 +420,7 @@ final class HuntCommand extends FaultlineCommand {
           new HuntReport(this, whole, given, out, List.of(), false, json)
               .show(new RegressionFile(regressions));
       List<Shard> missing = Shard.missing(parts.values().stream().map(HuntFile::part).toList());
-      ShardOptions.tellMissing(missing, new RunOutput(err()));
+      ShardOptions.reportMissing(missing, new RunOutput(err()));
       return ExitCode.worst(List.of(code, missing.isEmpty() ? ExitCode.VALID : ExitCode.UNKNOWN))
           .status();
     }

@@ -26,7 +26,7 @@ final class HuntScreen {
   private final Path directory;
   private final long huntedNanos;
   private final long startNanos = System.nanoTime();
-  private long toldNanos = startNanos;
+  private long lastReportNanos = startNanos;
   private long keptNanos = startNanos;
 
   HuntScreen(RunOutput output, HuntFile hunt, Path directory) {
@@ -49,8 +49,8 @@ final class HuntScreen {
     long now = System.nanoTime();
     hunt.record().lasted(Duration.ofNanos(huntedNanos + now - startNanos));
     boolean redraws = output.mode() == ProgressMode.live;
-    if (now - toldNanos >= (redraws ? REDRAW_NANOS : NEXT_LINE_NANOS)) {
-      toldNanos = now;
+    if (now - lastReportNanos >= (redraws ? REDRAW_NANOS : NEXT_LINE_NANOS)) {
+      lastReportNanos = now;
       if (redraws) {
         live.draw(List.of(words(hunt.record().totals())));
       } else {

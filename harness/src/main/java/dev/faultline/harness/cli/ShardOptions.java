@@ -26,7 +26,7 @@ final class ShardOptions {
   }
 
   /** Prints a note about the shards that were missing from a merge, if any. */
-  static void tellMissing(List<Shard> missing, RunOutput screen) {
+  static void reportMissing(List<Shard> missing, RunOutput screen) {
     if (!missing.isEmpty()) {
       screen.line("note: missing shards: " + missing);
     }

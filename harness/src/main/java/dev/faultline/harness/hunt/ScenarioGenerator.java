@@ -230,9 +230,9 @@ public record ScenarioGenerator(
    * Returns whether the scenario {@code with} uses all given options and the system supports it.
    */
   private static boolean isPossible(GivenOptions given, Scenario with) {
-    List<ScenarioKey<?>> said =
+    List<ScenarioKey<?>> specified =
         Scenario.keys().stream().filter(key -> given.text(key).isPresent()).toList();
-    if (!with.unused(said).isEmpty()) {
+    if (!with.unused(specified).isEmpty()) {
       return false;
     }
     try {
@@ -401,11 +401,12 @@ public record ScenarioGenerator(
    * client.
    */
   private void fitKeys(int concurrency, int keys, Map<ScenarioKey<?>, String> drawn) {
-    Optional<String> said = given.text(KEYS_AT_ONCE);
-    if (said.isEmpty()) {
+    Optional<String> specified = given.text(KEYS_AT_ONCE);
+    if (specified.isEmpty()) {
       drawn.put(KEYS_AT_ONCE, Integer.toString(Math.min(keys, concurrency)));
-    } else if (said.get().matches("\\d{1,9}") && Integer.parseInt(said.get()) > concurrency) {
-      drawn.computeIfPresent(LoadSettings.CONCURRENCY, (unused, unused2) -> said.get());
+    } else if (specified.get().matches("\\d{1,9}")
+        && Integer.parseInt(specified.get()) > concurrency) {
+      drawn.computeIfPresent(LoadSettings.CONCURRENCY, (unused, unused2) -> specified.get());
     }
   }
 

@@ -32,7 +32,7 @@ record LeaderFinder(PlanRunner runner) {
     private int answers;
     private int statuses;
     private long highestTerm = Long.MIN_VALUE;
-    private boolean told;
+    private boolean reported;
     private @Nullable NodeStatus leader;
 
     Poll(int nodes, Consumer<@Nullable NodeStatus> then) {
@@ -50,8 +50,8 @@ record LeaderFinder(PlanRunner runner) {
         }
       }
       boolean sure = leader != null && leader.term() >= highestTerm && statuses > nodes / 2;
-      if (!told && (sure || answers == nodes)) {
-        told = true;
+      if (!reported && (sure || answers == nodes)) {
+        reported = true;
         then.accept(leader);
       }
     }

@@ -250,13 +250,13 @@ record ClusterPhase(
             "node %s could not execute a program (exit code %s): %s"
                 .formatted(exit.node(), exit.exitCode(), log.lastLine()));
       } else {
-        interruptions.tell(life -> life.nodeExited(exit));
+        interruptions.deliver(life -> life.nodeExited(exit));
       }
     }
 
     @Override
     public void powerFailed(List<String> nodes) {
-      interruptions.tell(life -> life.powerFailed(nodes));
+      interruptions.deliver(life -> life.powerFailed(nodes));
     }
 
     @Override

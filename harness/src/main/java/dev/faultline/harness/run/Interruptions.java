@@ -21,7 +21,7 @@ final class Interruptions {
   private final CompletableFuture<RunLifecycle> begun = new CompletableFuture<>();
 
   /** Completes when all events so far have been delivered, in order. */
-  private CompletableFuture<RunLifecycle> told = begun;
+  private CompletableFuture<RunLifecycle> delivered = begun;
 
   /** Signals that the user has interrupted the run. */
   void interrupt() {
@@ -59,9 +59,9 @@ final class Interruptions {
   }
 
   /** Delivers a node event to the run, or queues it until the run has started. */
-  synchronized void tell(Consumer<RunLifecycle> news) {
-    told =
-        told.thenApply(life -> {
+  synchronized void deliver(Consumer<RunLifecycle> news) {
+    delivered =
+        delivered.thenApply(life -> {
           news.accept(life);
           return life;
         });

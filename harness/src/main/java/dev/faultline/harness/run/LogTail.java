@@ -87,8 +87,8 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
 
   /** Returns the last {@code count} lines that are not stack frames. */
   List<String> last(int count) {
-    List<String> said = tail.stream().filter(line -> !FRAME.matcher(line).matches()).toList();
-    return said.subList(Math.max(0, said.size() - count), said.size());
+    List<String> messages = tail.stream().filter(line -> !FRAME.matcher(line).matches()).toList();
+    return messages.subList(Math.max(0, messages.size() - count), messages.size());
   }
 
   String lastLine() {
@@ -96,14 +96,14 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
   }
 
   boolean reportsFullDisk() {
-    return tells("no space left on device");
+    return containsText("no space left on device");
   }
 
   boolean reportsPortInUse() {
-    return tells("address already in use");
+    return containsText("address already in use");
   }
 
-  private boolean tells(String what) {
+  private boolean containsText(String what) {
     return tail.stream().anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(what));
   }
 }

@@ -149,8 +149,8 @@ public final class NemesisEvents {
   }
 
   /** Returns the event for a new assertion report from a program. */
-  static Event assertion(long timeNanos, Assertion told) {
-    return event(timeNanos, Assertion.FUNCTION, told.json());
+  static Event assertion(long timeNanos, Assertion assertion) {
+    return event(timeNanos, Assertion.FUNCTION, assertion.json());
   }
 
   private static Json.Obj of(String phase) {

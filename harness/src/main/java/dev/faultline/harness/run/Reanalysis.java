@@ -69,14 +69,14 @@ public final class Reanalysis {
   /**
    * Merges the faults of an external chaos tool into the history of the run in {@code path}.
    *
-   * @param told the file that lists these faults and their times
+   * @param chaosFile the file that lists these faults and their times
    * @throws UserError if that file is invalid
    */
-  public static void addChaos(Path path, Path told) throws IOException {
+  public static void addChaos(Path path, Path chaosFile) throws IOException {
     RunDirectory directory = RunDirectory.open(path);
     Scenario scenario = scenario(directory.scenarioYaml(), List.of());
-    ChaosSource.check(scenario, told);
-    var unused = ChaosSource.add(directory, scenario, List.of(told));
+    ChaosSource.check(scenario, chaosFile);
+    var unused = ChaosSource.add(directory, scenario, List.of(chaosFile));
   }
 
   /**

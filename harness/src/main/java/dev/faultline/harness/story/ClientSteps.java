@@ -115,10 +115,10 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
    * Describes the revisions that a watch delivered, as ranges in delivery order, so that a gap or a
    * regression stands out.
    */
-  private String followed(Json told) {
+  private String followed(Json reported) {
     List<long[]> rows = new ArrayList<>();
     String end = "";
-    for (Json part : told instanceof Json.Array(List<Json> parts) ? parts : List.<Json>of()) {
+    for (Json part : reported instanceof Json.Array(List<Json> parts) ? parts : List.<Json>of()) {
       if (!(part instanceof Json.Array(List<Json> words)
           && words.getFirst() instanceof Json.Int(long revision))) {
         continue;

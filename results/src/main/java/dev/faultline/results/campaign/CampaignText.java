@@ -144,14 +144,14 @@ public final class CampaignText {
    * differ only in numbers and names are grouped under the first.
    */
   static Map<String, Integer> undecided(Campaign campaign) {
-    Map<String, String> told = new HashMap<>();
+    Map<String, String> firstReasons = new HashMap<>();
     Map<String, Integer> reasons = new LinkedHashMap<>();
     campaign.outcomes().stream()
         .filter(outcome -> !outcome.decided())
         .map(RunOutcome::sentence)
         .forEach(why ->
             reasons.merge(
-                told.computeIfAbsent(FindingKind.withoutParticulars(why), unused -> why),
+                firstReasons.computeIfAbsent(FindingKind.withoutParticulars(why), unused -> why),
                 1,
                 Integer::sum));
     return reasons;

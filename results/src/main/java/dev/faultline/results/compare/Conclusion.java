@@ -208,12 +208,12 @@ record Conclusion(
     ShorterTimes test = new ShorterTimes(rows.size() * questions.size(), betweenInvocationsNanos());
     Set<String> slower = new LinkedHashSet<>();
     Set<String> faster = new LinkedHashSet<>();
-    boolean told = false;
+    boolean hasEnoughSamples = false;
     for (RecoveryRow row : rows) {
       for (Function<RecoveryRow, TimeSpread> question : questions) {
         TimeSpread own = question.apply(row);
         TimeSpread other = question.apply(first.recoveryFrom(row.fault()).orElseThrow());
-        told |= test.canTell(own, other);
+        hasEnoughSamples |= test.canDistinguish(own, other);
         if (test.isShorter(own, other)) {
           faster.add(row.fault());
         } else if (test.isShorter(other, own)) {
@@ -222,7 +222,7 @@ record Conclusion(
       }
     }
     if (slower.isEmpty() && faster.isEmpty()) {
-      return told
+      return hasEnoughSamples
           ? "; no significant difference in recovery"
           : "; too few faults to compare recovery";
     }
@@ -278,13 +278,16 @@ record Conclusion(
     List<String> sentences = new ArrayList<>();
     List<SlowdownLimits.Row> missed = with(LimitOutcome.MISSED, limits);
     if (!missed.isEmpty()) {
-      sentences.add("Slower than the limit allows: " + told(missed) + ".");
+      sentences.add("Slower than the limit allows: " + describeLimits(missed) + ".");
     }
     List<SlowdownLimits.Row> undecided =
         with(LimitOutcome.UNDECIDED, limits).stream().filter(row -> !row.notEstablished()).toList();
     if (!undecided.isEmpty()) {
       sentences.add(
-          "Cannot tell whether the limit was met: " + told(undecided) + ". " + remedy(undecided));
+          "Cannot tell whether the limit was met: "
+              + describeLimits(undecided)
+              + ". "
+              + remedy(undecided));
     }
     if (sentences.isEmpty() && !limits.isEmpty() && notEstablished(limits).isEmpty()) {
       sentences.add("The average slowdown is within every limit.");
@@ -338,7 +341,7 @@ record Conclusion(
     return limits.stream().filter(limit -> limit.outcome() == outcome).toList();
   }
 
-  private static String told(List<SlowdownLimits.Row> limits) {
+  private static String describeLimits(List<SlowdownLimits.Row> limits) {
     return limits.stream()
         .map(limit -> {
           Double factor = limit.factor();
@@ -372,7 +375,7 @@ record Conclusion(
     private static final double SIGNIFICANCE = 0.05;
 
     /** Reports whether there are enough samples for any difference to be significant. */
-    boolean canTell(TimeSpread a, TimeSpread b) {
+    boolean canDistinguish(TimeSpread a, TimeSpread b) {
       double arrangements = 1;
       for (int i = 1; i <= a.occasions(); i++) {
         arrangements *= (double) (b.occasions() + i) / i;
@@ -384,7 +387,7 @@ record Conclusion(
     boolean isShorter(TimeSpread a, TimeSpread b) {
       Long slowest = a.maxNanos();
       Long median = a.medianNanos();
-      if (slowest == null || median == null || a.never() > 0 || !canTell(a, b)) {
+      if (slowest == null || median == null || a.never() > 0 || !canDistinguish(a, b)) {
         return false;
       }
       Long fastest = b.minNanos();

@@ -137,7 +137,7 @@ public final class RunPage {
         found += result.violations().size();
         for (Finding finding : result.violations()) {
           if (shown.size() < MAX_VIOLATIONS) {
-            shown.add(violations.tell(result, finding));
+            shown.add(violations.describe(result, finding));
           }
         }
       }
@@ -217,7 +217,7 @@ public final class RunPage {
     private static final int MAX_LINES = 60;
 
     /** Returns the description of {@code finding}, which belongs to {@code result}. */
-    RunStory.Violation tell(CheckResult result, Finding finding) {
+    RunStory.Violation describe(CheckResult result, Finding finding) {
       List<Integer> all =
           new FindingEvidence(history).invocations(finding).stream().sorted().toList();
       Optional<Integer> last = impossible(finding, all);

@@ -195,7 +195,7 @@ record ExclusiveResourceClient(
   }
 
   private State granted(Outcome.Ok ok, RandomGenerator random) {
-    long id = told(ok, LockOperation.LEASE) instanceof Json.Int(long number) ? number : 0;
+    long id = resultField(ok, LockOperation.LEASE) instanceof Json.Int(long number) ? number : 0;
     Lease lease = Lease.renewed(id, ok, askedNanos, random);
     double idle = random.nextDouble(SHORTEST_IDLENESS, 1) * lease.ttlNanos();
     boolean isIdle = random.nextInt(100) < IDLE_IN_HUNDRED;
@@ -203,7 +203,8 @@ record ExclusiveResourceClient(
   }
 
   private State got(Lease lease, Outcome.Ok ok, RandomGenerator random) {
-    String name = told(ok, LockOperation.STORE_KEY) instanceof Json.Text(String it) ? it : key;
+    String name =
+        resultField(ok, LockOperation.STORE_KEY) instanceof Json.Text(String it) ? it : key;
     long token = ok.value() instanceof Json.Int(long number) ? number : 0;
     int writes = random.nextInt(2, MAX_WRITES + 1);
     boolean sleeps = random.nextInt(100) < sleepersInHundred;
@@ -220,7 +221,7 @@ record ExclusiveResourceClient(
     return new State(lease, used, state.writes(), state.sleepAfter(), idleUntil);
   }
 
-  private static @Nullable Json told(Outcome.Ok ok, String name) {
+  private static @Nullable Json resultField(Outcome.Ok ok, String name) {
     return ok.meta() == null ? null : ok.meta().members().get(name);
   }
 

@@ -139,9 +139,9 @@ record EtcdLocks(EtcdTransport etcd) {
     return etcd.call(client -> client.getKVClient().get(bytes(key)))
         .handle((found, failure) -> {
           if (failure != null) {
-            CallFailure told = CallFailure.of(failure);
+            CallFailure callFailure = CallFailure.of(failure);
             // The lock is held, whether or not this call was sent.
-            return leave(lease, new CallFailure(told.status(), told.message(), true));
+            return leave(lease, new CallFailure(callFailure.status(), callFailure.message(), true));
           }
           List<KeyValue> holders = found.getKvs();
           return holders.isEmpty()

@@ -114,7 +114,7 @@ public final class LogWorkload {
       return new Consumer(false, from, 0);
     }
 
-    Consumer toldSo() {
+    Consumer asAssigned() {
       return new Consumer(true, from, 0);
     }
 
@@ -163,7 +163,7 @@ public final class LogWorkload {
       return !consumer.assigned()
           ? new Draw(
               new Assign(consumer.from()),
-              new LastPolls(consumer.toldSo(), transactions, unfinished, resumeNanos))
+              new LastPolls(consumer.asAssigned(), transactions, unfinished, resumeNanos))
           : new Draw(transactions ? new Transaction(List.of(poll)) : poll, this);
     }
 
@@ -212,7 +212,7 @@ public final class LogWorkload {
       if (consumer == null || !consumer.assigned()) {
         Consumer again =
             consumer == null || random.nextInt(ANEW) == 0 ? Consumer.of(some(random)) : consumer;
-        return new Draw(new Assign(again.from()), with(thread, again.toldSo(), next));
+        return new Draw(new Assign(again.from()), with(thread, again.asAssigned(), next));
       }
       Poll poll = new Poll(consumer.from());
       if (!transactions) {

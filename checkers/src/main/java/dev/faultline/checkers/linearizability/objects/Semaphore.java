@@ -162,10 +162,11 @@ public record Semaphore(String name, boolean dependsOnProcess, int owners, int h
       }
     }
     // Other holders are irrelevant to an illegal release, unless the lock allows only one owner.
-    long telling =
+    long relevantCount =
         operations.callOf(impossible).f().equals(ACQUIRE) ? placed.size() : owners == 1 ? 1 : 0;
     return Contradiction.of(
         Stream.concat(
-            held.values().stream().flatMap(Deque::stream).limit(telling), Stream.of(impossible)));
+            held.values().stream().flatMap(Deque::stream).limit(relevantCount),
+            Stream.of(impossible)));
   }
 }

@@ -25,7 +25,7 @@ public final class CertificateRenewal implements AutoCloseable {
 
   private final List<Tls> ends;
   private final InstantSource clock;
-  private final Map<Tls, String> told = new HashMap<>();
+  private final Map<Tls, String> reportedProblems = new HashMap<>();
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("certificate-renewal").factory());
@@ -44,10 +44,10 @@ public final class CertificateRenewal implements AutoCloseable {
         if (end.renew(clock.instant())) {
           log.info("{} was renewed", end);
         }
-        told.remove(end);
+        reportedProblems.remove(end);
       } catch (TlsFileException | RuntimeException e) {
         String trouble = String.valueOf(e.getMessage());
-        if (!trouble.equals(told.put(end, trouble))) {
+        if (!trouble.equals(reportedProblems.put(end, trouble))) {
           log.warn("the certificate in use is kept: {}", trouble);
         }
       }

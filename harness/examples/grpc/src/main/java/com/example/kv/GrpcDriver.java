@@ -30,10 +30,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** A driver that calls a gRPC service through its generated stub. This example uses etcd's KV service. */
+/**
+ * A driver that calls a gRPC service through its generated stub. This example uses etcd's KV
+ * service.
+ */
 public final class GrpcDriver implements SystemDriver {
 
-  /** Status codes that guarantee that the request had no effect. After any other error, it may have taken effect. */
+  /**
+   * Status codes that guarantee that the request had no effect. After any other error, it may have
+   * taken effect.
+   */
   private static final Set<Status.Code> NOTHING_DONE =
       EnumSet.of(
           Status.Code.INVALID_ARGUMENT,
@@ -108,8 +114,8 @@ public final class GrpcDriver implements SystemDriver {
           answer,
           new FutureCallback<A>() {
             @Override
-            public void onSuccess(A told) {
-              outcome.complete(new Outcome.Ok(value.apply(told), null));
+            public void onSuccess(A response) {
+              outcome.complete(new Outcome.Ok(value.apply(response), null));
             }
 
             @Override

@@ -50,7 +50,7 @@ public final class ThreadedCluster implements ManagedCluster {
   private final Map<String, ClusterNode> nodes;
   private final Map<String, ExecutorService> threads = new LinkedHashMap<>();
   private final NodeProbes probes;
-  private final Map<String, NodeAddresses> told;
+  private final Map<String, NodeAddresses> addresses;
   private final @Nullable MemberChanges members;
 
   /** The faults that currently allow each node to exit on its own, by node name. */
@@ -64,7 +64,7 @@ public final class ThreadedCluster implements ManagedCluster {
    *
    * @param links closed with the cluster, as is {@code infrastructure}
    * @param nodes each node of the layout
-   * @param told the addresses with which each node is configured
+   * @param addresses the addresses with which each node is configured
    */
   public ThreadedCluster(
       ClusterKind kind,
@@ -72,13 +72,13 @@ public final class ThreadedCluster implements ManagedCluster {
       ClusterLinks links,
       ClusterInfrastructure infrastructure,
       Map<String, ? extends ClusterNode> nodes,
-      Map<String, NodeAddresses> told) {
+      Map<String, NodeAddresses> addresses) {
     this.kind = kind;
     this.layout = layout;
     this.links = links;
     this.infrastructure = infrastructure;
     this.nodes = new LinkedHashMap<>(nodes);
-    this.told = new LinkedHashMap<>(told);
+    this.addresses = new LinkedHashMap<>(addresses);
     this.probes =
         new NodeProbes(
             layout.system(),
@@ -94,7 +94,7 @@ public final class ThreadedCluster implements ManagedCluster {
         layout.system().changesMembers()
             ? new MemberChanges(
                 layout.nodes(),
-                layout.system().membership(infrastructure.clients(), told),
+                layout.system().membership(infrastructure.clients(), addresses),
                 new Hosts(),
                 CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))
             : null;
@@ -317,7 +317,7 @@ public final class ThreadedCluster implements ManagedCluster {
         one -> {
           NodeCondition condition = one.condition();
           return new FaultedNode(
-              Objects.requireNonNull(told.get(node))
+              Objects.requireNonNull(addresses.get(node))
                   .seenAt(
                       infrastructure.clients(),
                       Optional.ofNullable(infrastructure.metrics().get(node))),
@@ -330,8 +330,8 @@ public final class ThreadedCluster implements ManagedCluster {
   @Override
   public CompletionStage<Void> checkHealth(String node) {
     return ask(node, ClusterNode::reportsHealth)
-        .thenCompose(
-            tells -> tells ? CompletableFuture.completedFuture(null) : probes.checkHealth(node));
+        .thenCompose(isHealthy ->
+            isHealthy ? CompletableFuture.completedFuture(null) : probes.checkHealth(node));
   }
 
   @Override

@@ -128,8 +128,10 @@ final class StoreLocks {
     if (!(got instanceof Outcome.Ok(Json.Int(long token), var unused))) {
       return got;
     }
-    Outcome said = keys.perform(new Say(key, token, 0));
-    return said instanceof Outcome.Ok ? got : said; // After a failure the client gets a new lease.
+    Outcome proclaimed = keys.perform(new Say(key, token, 0));
+    return proclaimed instanceof Outcome.Ok
+        ? got
+        : proclaimed; // After a failure the client gets a new lease.
   }
 
   private static Outcome heard(Outcome read) {

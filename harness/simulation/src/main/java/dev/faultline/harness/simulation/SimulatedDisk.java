@@ -46,8 +46,8 @@ final class SimulatedDisk {
   }
 
   /** Sets the listener that is called after each file change. Null removes it. */
-  void setChangeListener(@Nullable Consumer<String> told) {
-    directory.setChangeListener(told);
+  void setChangeListener(@Nullable Consumer<String> listener) {
+    directory.setChangeListener(listener);
   }
 
   LogDirectory directory() {

@@ -61,11 +61,11 @@ public final class BlockingClients<C> implements ClientFactory {
      * @param passed whether the gate was passed; if not, the error is definite
      */
     default OperationError error(Exception error, boolean passed) {
-      Throwable told =
+      Throwable reported =
           error.getMessage() == null && error.getCause() != null ? error.getCause() : error;
       return new OperationError(
           error.getClass().getSimpleName(),
-          Objects.requireNonNullElse(told.getMessage(), told.toString()),
+          Objects.requireNonNullElse(reported.getMessage(), reported.toString()),
           !passed);
     }
 

@@ -127,24 +127,24 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
   public static FileRules read(YamlNode.Mapping system) {
     Map<String, Command> commands = new LinkedHashMap<>();
     List<Kind> kinds = new ArrayList<>();
-    for (Map.Entry<String, YamlNode.Entry> said :
+    for (Map.Entry<String, YamlNode.Entry> declared :
         system.within(OPERATIONS_KEY, List.of()).entries().entrySet()) {
       YamlNode.Mapping operation =
-          said.getValue().value().mapping("an operation", List.of("arguments", "do"));
+          declared.getValue().value().mapping("an operation", List.of("arguments", "do"));
       Map<String, Argument> arguments = new LinkedHashMap<>();
       for (Map.Entry<String, YamlNode.Entry> argument :
           operation.within("arguments", List.of()).entries().entrySet()) {
         arguments.put(argument.getKey(), argument(argument.getValue().value()));
       }
-      put(commands, said, operation, "do", List.copyOf(arguments.keySet()));
-      kinds.add(new Kind(said.getKey(), arguments));
+      put(commands, declared, operation, "do", List.copyOf(arguments.keySet()));
+      kinds.add(new Kind(declared.getKey(), arguments));
     }
     List<Rule> rules = new ArrayList<>();
-    for (Map.Entry<String, YamlNode.Entry> said :
+    for (Map.Entry<String, YamlNode.Entry> declared :
         system.within(RULES_KEY, List.of()).entries().entrySet()) {
       YamlNode.Mapping rule =
-          said.getValue().value().mapping("a rule", List.of("ask", "value", ALWAYS, RECOVERED));
-      put(commands, said, rule, "ask", List.of());
+          declared.getValue().value().mapping("a rule", List.of("ask", "value", ALWAYS, RECOVERED));
+      put(commands, declared, rule, "ask", List.of());
       Optional<YamlNode.Text> always = rule.text(ALWAYS);
       if (always.isPresent() && rule.text(RECOVERED).isPresent()) {
         throw rule.wrong(
@@ -152,7 +152,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
       }
       rules.add(
           new Rule(
-              said.getKey(),
+              declared.getKey(),
               condition(
                   always.isPresent()
                       ? always.get()
@@ -168,18 +168,18 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
 
   private static void put(
       Map<String, Command> commands,
-      Map.Entry<String, YamlNode.Entry> said,
+      Map.Entry<String, YamlNode.Entry> declared,
       YamlNode.Mapping within,
       String key,
       List<String> arguments) {
-    String name = said.getKey();
+    String name = declared.getKey();
     List<YamlNode.Text> texts = within.list(key);
     if (texts.isEmpty()) {
       throw within.wrong("'" + key + "' is missing: add the SQL statement or HTTP request");
     }
     if (name.equals(RulesChecker.EXPECT) || COMMON.contains(name) || commands.containsKey(name)) {
       throw new UserError(
-          said.getValue().where(),
+          declared.getValue().where(),
           "the name '" + name + "' is reserved or already in use; choose another");
     }
     commands.put(
@@ -201,8 +201,8 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
    * Parses an argument: a range such as {@code 1..5}, a list to choose from at random, or a
    * constant.
    */
-  private static Argument argument(YamlNode said) {
-    if (said instanceof YamlNode.Items(String where, List<YamlNode> items)) {
+  private static Argument argument(YamlNode declared) {
+    if (declared instanceof YamlNode.Items(String where, List<YamlNode> items)) {
       List<String> among = new ArrayList<>();
       for (YamlNode item : items) {
         if (!(item instanceof YamlNode.Text(String unused, String text))) {
@@ -215,8 +215,8 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
       }
       return random -> among.get(random.nextInt(among.size()));
     }
-    if (!(said instanceof YamlNode.Text text)) {
-      throw said.wrong("an argument must be a range such as 1..5, a list, or a single value");
+    if (!(declared instanceof YamlNode.Text text)) {
+      throw declared.wrong("an argument must be a range such as 1..5, a list, or a single value");
     }
     Matcher range = RANGE.matcher(text.value());
     if (!range.matches()) {

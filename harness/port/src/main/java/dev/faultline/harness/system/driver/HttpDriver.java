@@ -99,9 +99,9 @@ public record HttpDriver(
                 "remove"));
     Map<String, Request> requests = new LinkedHashMap<>();
     for (String f : FUNCTIONS) {
-      Optional<YamlNode.Text> said = keys.text(f);
-      if (said.isPresent()) {
-        requests.put(f, request(said.get(), variables(f), Optional.empty()));
+      Optional<YamlNode.Text> configured = keys.text(f);
+      if (configured.isPresent()) {
+        requests.put(f, request(configured.get(), variables(f), Optional.empty()));
       }
     }
     for (Map.Entry<String, FileRules.Command> own : rules.commands().entrySet()) {
@@ -118,7 +118,7 @@ public record HttpDriver(
         .forEach((name, text) -> headers.put(name, text.value()));
     Request remove =
         keys.text("remove")
-            .map(said -> request(said, List.of("prefix"), Optional.empty()))
+            .map(configured -> request(configured, List.of("prefix"), Optional.empty()))
             .orElse(null);
     return new HttpDriver(requests, HttpAnswers.read(keys), headers, null, remove, "");
   }

@@ -110,9 +110,9 @@ public record SqlDriver(
    */
   record Statement(String sql, List<String> parameters) {
 
-    static Statement of(YamlNode.Text said, List<String> names) {
-      FileRules.refuseMistyped(said, VARIABLE, names);
-      return of(said.value(), names);
+    static Statement of(YamlNode.Text rawText, List<String> names) {
+      FileRules.refuseMistyped(rawText, VARIABLE, names);
+      return of(rawText.value(), names);
     }
 
     static Statement of(String text, List<String> names) {
@@ -211,12 +211,12 @@ public record SqlDriver(
   }
 
   private static @Nullable Integer isolation(YamlNode.Mapping keys) {
-    Optional<YamlNode.Text> said = keys.text("isolation");
-    if (said.isEmpty()) {
+    Optional<YamlNode.Text> rawText = keys.text("isolation");
+    if (rawText.isEmpty()) {
       return null;
     }
     YamlNode.Text level =
-        new YamlNode.Text(said.get().where(), said.get().value().replace('-', ' '));
+        new YamlNode.Text(rawText.get().where(), rawText.get().value().replace('-', ' '));
     return 1 << LEVELS.indexOf(level.choice(LEVELS, word -> word));
   }
 
@@ -467,8 +467,8 @@ public record SqlDriver(
       String code = Objects.requireNonNullElse(state, "sql");
       boolean undone =
           !code.equals(COMPLETION_UNKNOWN) && rolledBack.stream().anyMatch(code::startsWith);
-      String said = Objects.requireNonNullElse(error.getMessage(), error.toString());
-      return new OperationError(code, said.lines().findFirst().orElse(""), !passed || undone);
+      String rawText = Objects.requireNonNullElse(error.getMessage(), error.toString());
+      return new OperationError(code, rawText.lines().findFirst().orElse(""), !passed || undone);
     }
 
     @Override
@@ -541,7 +541,7 @@ public record SqlDriver(
           return statement.getUpdateCount() > 0;
         }
         try (ResultSet rows = statement.getResultSet()) {
-          return rows.next() && tellsOfChange(rows, List.of(key, expected, value));
+          return rows.next() && reportsChange(rows, List.of(key, expected, value));
         }
       }
     }
@@ -551,7 +551,7 @@ public record SqlDriver(
      * one of the parameters, as with RETURNING, or a function's result, which is a boolean or a row
      * count.
      */
-    private static boolean tellsOfChange(ResultSet row, List<String> sent) throws SQLException {
+    private static boolean reportsChange(ResultSet row, List<String> sent) throws SQLException {
       Object answer = row.getObject(1);
       if (answer == null || answer instanceof Boolean) {
         return Boolean.TRUE.equals(answer);

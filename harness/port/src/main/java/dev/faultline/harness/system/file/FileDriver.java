@@ -39,9 +39,9 @@ record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, Str
   /** The API of a system that only a test's own clients access. */
   static final String NONE = "none";
 
-  /** Returns whether {@code said} has any key that specifies the API. */
-  static boolean isSaidBy(YamlNode.Mapping said) {
-    return Stream.of("api", HTTP, JDBC, "client").anyMatch(said.entries()::containsKey);
+  /** Returns whether {@code mapping} has any key that specifies the API. */
+  static boolean isDeclaredIn(YamlNode.Mapping mapping) {
+    return Stream.of("api", HTTP, JDBC, "client").anyMatch(mapping.entries()::containsKey);
   }
 
   /**

@@ -128,27 +128,31 @@ public final class SystemFile {
    * embeds the client-related keys of a system file.
    *
    * @param name the system's name
-   * @param said the embedded keys, such as {@code api}, {@code ports} and {@code health}. If none
-   *     specifies an API, Faultline has no client for the system
+   * @param declaration the embedded keys, such as {@code api}, {@code ports} and {@code health}. If
+   *     none specifies an API, Faultline has no client for the system
    */
   public static SystemUnderTest spokenTo(
-      Path file, String name, YamlNode.Mapping said, ClassLoader loader) throws IOException {
+      Path file, String name, YamlNode.Mapping declaration, ClassLoader loader) throws IOException {
     Map<String, YamlNode.Entry> keys =
-        new LinkedHashMap<>(said.mapping("'x-faultline'", OF_SPEAKING).entries());
-    keys.put("name", entry(said, name));
-    keys.put("image", entry(said, name));
-    keys.put("peers", entry(said, PeerRouting.DIRECT.word()));
-    if (!saysHowToSpeak(said)) {
-      keys.put("api", entry(said, FileDriver.NONE));
+        new LinkedHashMap<>(declaration.mapping("'x-faultline'", OF_SPEAKING).entries());
+    keys.put("name", entry(declaration, name));
+    keys.put("image", entry(declaration, name));
+    keys.put("peers", entry(declaration, PeerRouting.DIRECT.word()));
+    if (!saysHowToSpeak(declaration)) {
+      keys.put("api", entry(declaration, FileDriver.NONE));
     }
     return new SystemReader(
-            file, new YamlNode.Mapping(said.where(), keys), Optional.empty(), List.of(), loader)
+            file,
+            new YamlNode.Mapping(declaration.where(), keys),
+            Optional.empty(),
+            List.of(),
+            loader)
         .system();
   }
 
-  /** Returns whether the system file keys {@code said} specify an API. */
-  public static boolean saysHowToSpeak(YamlNode.Mapping said) {
-    return FileDriver.isSaidBy(said);
+  /** Returns whether the system file keys {@code declaration} specify an API. */
+  public static boolean saysHowToSpeak(YamlNode.Mapping declaration) {
+    return FileDriver.isDeclaredIn(declaration);
   }
 
   /**
@@ -161,17 +165,17 @@ public final class SystemFile {
 
   /** Returns the default scenario options for an already parsed system file. */
   public static Optional<YamlNode> run(YamlNode.Mapping system) {
-    Optional<YamlNode> said = system.value("run");
+    Optional<YamlNode> declaration = system.value("run");
     Map<String, YamlNode.Entry> entries = new LinkedHashMap<>();
     if (system.value(FileRules.RULES_KEY).isPresent()) {
       entries.put("workload", entry(system, RulesWorkload.NAME));
     } else if (Stream.of("http", "jdbc").anyMatch(api -> lacksCas(system, api))) {
       entries.put("cas", entry(system, "0"));
     }
-    if (entries.isEmpty() || !(said.orElse(system) instanceof YamlNode.Mapping run)) {
-      return said;
+    if (entries.isEmpty() || !(declaration.orElse(system) instanceof YamlNode.Mapping run)) {
+      return declaration;
     }
-    if (said.isPresent()) {
+    if (declaration.isPresent()) {
       entries.putAll(run.entries());
     }
     return Optional.of(new YamlNode.Mapping(run.where(), entries));

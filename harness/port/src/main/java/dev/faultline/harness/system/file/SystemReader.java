@@ -106,14 +106,14 @@ final class SystemReader {
   }
 
   private String name() {
-    YamlNode.Text said = keys.required("name", "give the system a name");
-    if (!said.value().matches("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._-]*")) {
-      throw said.wrong(
+    YamlNode.Text configured = keys.required("name", "give the system a name");
+    if (!configured.value().matches("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._-]*")) {
+      throw configured.wrong(
           "'"
-              + said.value()
+              + configured.value()
               + "' is not a valid system name; use letters, digits, dots, underscores and hyphens");
     }
-    return said.value();
+    return configured.value();
   }
 
   SystemUnderTest system() {
@@ -170,10 +170,10 @@ final class SystemReader {
   }
 
   private Optional<ProgramKind> simulatedAs() {
-    Optional<YamlNode.Text> said = keys.text(SystemFile.SIMULATED_AS);
-    return said.isEmpty()
+    Optional<YamlNode.Text> configured = keys.text(SystemFile.SIMULATED_AS);
+    return configured.isEmpty()
         ? Optional.empty()
-        : Optional.of(said.get().choice(List.of(ProgramKind.values()), ProgramKind::word));
+        : Optional.of(configured.get().choice(List.of(ProgramKind.values()), ProgramKind::word));
   }
 
   private Optional<MemberCommands.Words> members(SystemDriver driver) {
@@ -212,10 +212,10 @@ final class SystemReader {
   }
 
   private Timekeeping timekeeping() {
-    Optional<YamlNode.Text> said = keys.text("clock");
-    return said.isEmpty()
+    Optional<YamlNode.Text> configured = keys.text("clock");
+    return configured.isEmpty()
         ? Timekeeping.UNKNOWN
-        : said.get().choice(List.of(Timekeeping.values()), Timekeeping::word);
+        : configured.get().choice(List.of(Timekeeping.values()), Timekeeping::word);
   }
 
   private Optional<DescribedSystem.Words> tls() {

@@ -107,7 +107,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     try {
       result = store.apply(index, term, command);
     } catch (RuntimeException e) {
-      life.tell((nanos, self) ->
+      life.emit((nanos, self) ->
           new IncarnationEvent.NotApplied(nanos, self, index, LogEntry.inFull(command)));
       throw e;
     }
@@ -213,11 +213,11 @@ final class CheckedStore implements StateMachine<CommandResult> {
               .formatted(machine.node(), snapshotIndex, appliedIndex),
           About.NOTHING.withNodes(machine.node()).withEntries(snapshotIndex, appliedIndex));
     }
-    tellsWatchers();
+    notifyWatchers();
     List<byte[]> due = store.due(nowNanos, status);
     for (byte[] command : due) {
       if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long unused)) {
-        life.tell((nanos, self) -> new IncarnationEvent.ProposedEnd(nanos, self, lease));
+        life.emit((nanos, self) -> new IncarnationEvent.ProposedEnd(nanos, self, lease));
         nextLookNanos = nowNanos + OVERDUE_NANOS;
       }
     }
@@ -249,7 +249,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
    * Checks that waiting watchers were notified of the last change. Clients would rarely notice a
    * miss, because the next change repairs it, and under load that follows immediately.
    */
-  private void tellsWatchers() {
+  private void notifyWatchers() {
     long before = watchedRevision;
     watchedRevision = store.snapshot().revision();
     if (watchedRevision != before

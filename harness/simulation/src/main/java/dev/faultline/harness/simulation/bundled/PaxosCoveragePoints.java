@@ -86,7 +86,7 @@ final class PaxosCoveragePoints {
     step.effects().forEach(effect -> done(effect, step.after().commitIndex()));
   }
 
-  private void tell(Moment moment, boolean holds) {
+  private void report(Moment moment, boolean holds) {
     if (holds) {
       reached.accept(moment);
     }
@@ -95,18 +95,18 @@ final class PaxosCoveragePoints {
   private void heard(NodeId from, MultiPaxosMessage message, ConsensusStatus status) {
     switch (message) {
       case MultiPaxosMessage.Prepare prepare -> {
-        tell(
+        report(
             Moment.PROMISE_WANTED_BY_TWO,
             latestPrepare != null
                 && !from.equals(latestProposer)
                 && prepare.number() > latestPrepare.number());
-        tell(Moment.PROMISE_WANTED_AFTER_RESTART, prepare.number() < firstTerm);
+        report(Moment.PROMISE_WANTED_AFTER_RESTART, prepare.number() < firstTerm);
         latestPrepare = prepare;
         latestProposer = from;
       }
       case MultiPaxosMessage.Promise promise -> promise.accepted().forEach(this::found);
       case MultiPaxosMessage.Learnt learnt ->
-          tell(
+          report(
               Moment.PROPOSER_BEHIND,
               status.role() == Role.CANDIDATE && !learnt.chosen().isEmpty());
       default -> {}
@@ -114,18 +114,18 @@ final class PaxosCoveragePoints {
   }
 
   private void found(Proposal<Entry> proposal) {
-    tell(Moment.UNFINISHED_FOUND, true);
+    report(Moment.UNFINISHED_FOUND, true);
     Proposal<Entry> other = found.put(proposal.value().index(), proposal);
-    tell(
+    report(
         Moment.UNFINISHED_DIFFER, other != null && other.value().term() != proposal.value().term());
   }
 
   private void changed(ConsensusStatus before, ConsensusStatus status) {
     if (before.role() == Role.LEADER && status.role() != Role.LEADER) {
-      tell(Moment.NUMBER_RAISED, status.role() == Role.CANDIDATE);
-      tell(
+      report(Moment.NUMBER_RAISED, status.role() == Role.CANDIDATE);
+      report(
           Moment.PROPOSER_DEPOSED, status.term() > before.term() && status.role() == Role.FOLLOWER);
-      tell(Moment.PROPOSER_ALONE, status.term() == before.term());
+      report(Moment.PROPOSER_ALONE, status.term() == before.term());
     }
   }
 
@@ -133,8 +133,8 @@ final class PaxosCoveragePoints {
     switch (effect) {
       case Effect.Send(var unused, Message message) ->
           sent((MultiPaxosMessage) message, commitIndex);
-      case Effect.Apply(var unused, boolean duplicate) -> tell(Moment.CHOSEN_TWICE, duplicate);
-      case Effect.Persist persist -> tell(Moment.SNAPSHOT_TAKEN, persist.snapshot() != null);
+      case Effect.Apply(var unused, boolean duplicate) -> report(Moment.CHOSEN_TWICE, duplicate);
+      case Effect.Persist persist -> report(Moment.SNAPSHOT_TAKEN, persist.snapshot() != null);
       default -> {}
     }
   }
@@ -146,13 +146,13 @@ final class PaxosCoveragePoints {
         found.clear();
       }
       case MultiPaxosMessage.Refused refused ->
-          tell(
+          report(
               latestPrepare != null && latestPrepare.number() == refused.number()
                   ? Moment.PREPARE_REFUSED
                   : Moment.ACCEPT_REFUSED,
               true);
       case MultiPaxosMessage.Accept accept ->
-          tell(
+          report(
               Moment.GAP_FILLED,
               accept.entries().stream()
                   .anyMatch(entry ->
@@ -160,7 +160,7 @@ final class PaxosCoveragePoints {
                           && entry.index() > 1 // The first no-op only opens a new cluster's log.
                           && entry.term() == accept.number()));
       case MultiPaxosMessage.ReadResponse response ->
-          tell(Moment.READ_OF_UNFINISHED, response.slot() > commitIndex);
+          report(Moment.READ_OF_UNFINISHED, response.slot() > commitIndex);
       default -> {}
     }
   }

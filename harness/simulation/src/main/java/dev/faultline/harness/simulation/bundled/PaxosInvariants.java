@@ -42,7 +42,7 @@ final class PaxosInvariants extends WatchedIncarnation {
   void begins(BootState boot) {
     long snapshotSlot = boot.snapshot() == null ? 0 : boot.snapshot().index();
     latest = new Written((PaxosState) boot.state(), lastSlot(boot.log(), snapshotSlot));
-    tell((nanos, self) ->
+    emit((nanos, self) ->
         new IncarnationEvent.Found(nanos, self, snapshotSlot, List.of(), boot.incarnation()));
     Written before = cluster.disks.getOrDefault(node, latest);
     durable = latest;
@@ -150,7 +150,7 @@ final class PaxosInvariants extends WatchedIncarnation {
                 node,
                 promise.number(),
                 to.name(),
-                promise.accepted().stream().map(PaxosInvariants::told).toList());
+                promise.accepted().stream().map(PaxosInvariants::toEventProposal).toList());
         machine.tell(() -> promises);
         promises(promise.number(), promises);
       }
@@ -158,7 +158,7 @@ final class PaxosInvariants extends WatchedIncarnation {
         proposes(request.number());
         cluster.leads(node, request.number(), majority);
         for (Entry entry : request.entries()) {
-          tell((nanos, self) ->
+          emit((nanos, self) ->
               new PaxosEvent.Proposed(nanos, self, request.number(), LogEntry.of(entry)));
           cluster.proposes(node, request.number(), entry);
         }
@@ -167,12 +167,12 @@ final class PaxosInvariants extends WatchedIncarnation {
       case MultiPaxosMessage.ForwardProposal(long number, var command) ->
           forwards(to, number, command);
       case MultiPaxosMessage.ReadResponse answer ->
-          tell((nanos, self) -> new PaxosEvent.AllowedRead(nanos, self, to.name(), answer.slot()));
+          emit((nanos, self) -> new PaxosEvent.AllowedRead(nanos, self, to.name(), answer.slot()));
       default -> {}
     }
   }
 
-  private static PaxosEvent.Proposal told(Proposal<Entry> accepted) {
+  private static PaxosEvent.Proposal toEventProposal(Proposal<Entry> accepted) {
     return new PaxosEvent.Proposal(accepted.number(), LogEntry.of(accepted.value()));
   }
 
@@ -193,7 +193,7 @@ final class PaxosInvariants extends WatchedIncarnation {
 
   private void accepts(MultiPaxosMessage.Accepted answer) {
     for (long slot : answer.slots()) {
-      tell((nanos, self) -> new PaxosEvent.Accepted(nanos, self, answer.number(), slot));
+      emit((nanos, self) -> new PaxosEvent.Accepted(nanos, self, answer.number(), slot));
     }
     cluster.accepts(node, answer.number());
     for (long slot : answer.slots()) {

@@ -94,12 +94,12 @@ final class RaftCoveragePoints {
     cameBack = boot.incarnation() > 1;
     firstTerm = boot.state().term();
     hasSnapshot = boot.snapshot() != null;
-    tell(Moment.BEGAN_WITH_SNAPSHOT, hasSnapshot);
-    tell(Moment.CRASHED_WRITING_SNAPSHOT, before.writesSnapshot());
-    tell(Moment.ENTRIES_LOST, log.lastIndex() < before.lastIndex());
+    report(Moment.BEGAN_WITH_SNAPSHOT, hasSnapshot);
+    report(Moment.CRASHED_WRITING_SNAPSHOT, before.writesSnapshot());
+    report(Moment.ENTRIES_LOST, log.lastIndex() < before.lastIndex());
   }
 
-  private void tell(Moment moment, boolean holds) {
+  private void report(Moment moment, boolean holds) {
     if (holds) {
       reached.accept(moment);
     }
@@ -117,7 +117,7 @@ final class RaftCoveragePoints {
         }
         case Input.Compact unused -> hasSnapshot = true;
         case Input.SnapshotReceived(Snapshot snapshot) ->
-            tell(Moment.SNAPSHOT_LATE, snapshot.index() <= status.commitIndex());
+            report(Moment.SNAPSHOT_LATE, snapshot.index() <= status.commitIndex());
         default -> {}
       }
     }
@@ -128,13 +128,13 @@ final class RaftCoveragePoints {
       case RaftMessage.VoteRequest request when !request.preVote() ->
           voteWanted(from, request, status);
       case RaftMessage.VoteResponse answer ->
-          tell(
+          report(
               Moment.LATE_VOTE,
               answer.granted() && !answer.preVote() && answer.term() < status.term());
       case RaftMessage.AppendRequest request -> {
         long end = request.prevLogIndex() + request.entries().size();
-        tell(Moment.OLD_LEADER_HEARD, request.term() < status.term());
-        tell(
+        report(Moment.OLD_LEADER_HEARD, request.term() < status.term());
+        report(
             Moment.COMMIT_BEYOND_REQUEST,
             request.commitIndex() > end && status.lastLogIndex() > end);
       }
@@ -149,15 +149,15 @@ final class RaftCoveragePoints {
             || candidates.entrySet().stream()
                 .anyMatch(other ->
                     other.getValue().term() == request.term() && !other.getKey().equals(from));
-    tell(Moment.VOTE_WANTED_TWICE, another);
-    tell(
+    report(Moment.VOTE_WANTED_TWICE, another);
+    report(
         Moment.VOTE_WANTED_AFTER_RESTART,
         cameBack && request.term() == firstTerm && status.term() == firstTerm);
     candidates.put(from, request);
   }
 
   private void readWanted(ConsensusStatus status) {
-    tell(
+    report(
         Moment.READ_BEFORE_COMMIT,
         status.role() == Role.LEADER && status.commitIndex() < termBegins);
   }
@@ -174,14 +174,14 @@ final class RaftCoveragePoints {
   private void changed(ConsensusStatus before, ConsensusStatus after) {
     boolean sameTerm = after.term() == before.term();
     if (before.role() == Role.CANDIDATE && sameTerm) {
-      tell(Moment.ELECTION_WITHOUT_WINNER, after.role() == Role.PRE_CANDIDATE);
-      tell(Moment.CANDIDATE_LOST, after.role() == Role.FOLLOWER);
+      report(Moment.ELECTION_WITHOUT_WINNER, after.role() == Role.PRE_CANDIDATE);
+      report(Moment.CANDIDATE_LOST, after.role() == Role.FOLLOWER);
     }
     if (before.role() == Role.LEADER && after.role() != Role.LEADER) {
-      tell(sameTerm ? Moment.LEADER_ALONE : Moment.LEADER_DEPOSED, true);
-      tell(Moment.STEPPED_DOWN_WITH_PROPOSALS, after.pendingProposals() > 0);
-      tell(Moment.STEPPED_DOWN_WITH_READS, readsUnderWay > 0);
-      tell(Moment.STEPPED_DOWN_WITH_ENTRIES, before.lastLogIndex() > after.commitIndex());
+      report(sameTerm ? Moment.LEADER_ALONE : Moment.LEADER_DEPOSED, true);
+      report(Moment.STEPPED_DOWN_WITH_PROPOSALS, after.pendingProposals() > 0);
+      report(Moment.STEPPED_DOWN_WITH_READS, readsUnderWay > 0);
+      report(Moment.STEPPED_DOWN_WITH_ENTRIES, before.lastLogIndex() > after.commitIndex());
     }
     if (before.role() != Role.LEADER && after.role() == Role.LEADER) {
       termBegins = before.lastLogIndex() + 1;
@@ -194,8 +194,8 @@ final class RaftCoveragePoints {
           sent(to, (RaftMessage) message, step.after().lastLogIndex());
       case Effect.Persist persist -> persisted(persist);
       case Effect.Apply(Entry entry, boolean duplicate) -> {
-        tell(Moment.COMMITTED_TWICE, duplicate && !isLeadersOwn(entry));
-        tell(
+        report(Moment.COMMITTED_TWICE, duplicate && !isLeadersOwn(entry));
+        report(
             Moment.OLD_TERM_COMMITTED,
             step.after().role() == Role.LEADER
                 && entry.term() < step.after().term()
@@ -214,27 +214,27 @@ final class RaftCoveragePoints {
 
   private void persisted(Effect.Persist persist) {
     if (persist.snapshot() != null) {
-      tell(Moment.SNAPSHOT_INSTALLED, true);
+      report(Moment.SNAPSHOT_INSTALLED, true);
       hasSnapshot = true;
     }
     boolean overwritten =
         !persist.entries().isEmpty() && persist.entries().getFirst().index() <= log.lastIndex();
-    tell(Moment.ENTRIES_OVERWRITTEN, overwritten);
-    tell(Moment.OVERWRITTEN_AFTER_SNAPSHOT, overwritten && hasSnapshot);
+    report(Moment.ENTRIES_OVERWRITTEN, overwritten);
+    report(Moment.OVERWRITTEN_AFTER_SNAPSHOT, overwritten && hasSnapshot);
   }
 
   private void sent(NodeId to, RaftMessage message, long lastIndex) {
     switch (message) {
       case RaftMessage.VoteResponse answer when !answer.granted() && !answer.preVote() -> {
         RaftMessage.VoteRequest request = candidates.get(to);
-        tell(
+        report(
             Moment.OLD_LOG_REFUSED,
             request != null
                 && request.term() == answer.term()
                 && LogEnd.of(request).compareTo(new LogEnd(log.lastTerm(), lastIndex)) < 0);
       }
       case RaftMessage.AppendResponse answer ->
-          tell(Moment.LOG_REFUSED, !answer.accepted() && answer.conflictIndex() > 0);
+          report(Moment.LOG_REFUSED, !answer.accepted() && answer.conflictIndex() > 0);
       case RaftMessage.ForwardProposal(var unused, var command) -> forwarded(command.id(), to);
       default -> {}
     }
@@ -243,6 +243,6 @@ final class RaftCoveragePoints {
   private void forwarded(ProposalId id, NodeId leader) {
     askedLeaders.headMap(id.firstPending()).clear();
     NodeId earlier = askedLeaders.put(id.sequence(), leader);
-    tell(Moment.SECOND_LEADER_ASKED, !Objects.requireNonNullElse(earlier, leader).equals(leader));
+    report(Moment.SECOND_LEADER_ASKED, !Objects.requireNonNullElse(earlier, leader).equals(leader));
   }
 }

@@ -39,7 +39,7 @@ final class RaftInvariants extends WatchedIncarnation {
   private final Configuration firstMembers;
 
   /** The configuration that this incarnation knows before its log contains one. */
-  private Configuration toldMembers;
+  private Configuration reportedMembers;
 
   private final ClusterLogs cluster;
   private final Ballots ballots;
@@ -52,7 +52,7 @@ final class RaftInvariants extends WatchedIncarnation {
   private final FollowerLivenessChecks asFollower;
 
   /** The last term in which this incarnation sent append requests as leader. */
-  private long toldTerm;
+  private long reportedTerm;
 
   /** The end of the log when the node decided on its last vote. */
   private LogEnd votedWith = new LogEnd(0, 0);
@@ -60,12 +60,12 @@ final class RaftInvariants extends WatchedIncarnation {
   private boolean sendsSnapshot;
 
   /** The index of the configuration that was last reported as a trace event. */
-  private long toldMembersIndex = -1;
+  private long reportedMembersIndex = -1;
 
   RaftInvariants(SimulatedMachine machine, Duration electionTimeout) {
     super(machine);
     this.firstMembers = new Configuration(machine.nodes().stream().map(NodeId::new).toList());
-    this.toldMembers = firstMembers;
+    this.reportedMembers = firstMembers;
     this.cluster = machine.shared(ClusterLogs.class, ClusterLogs::new);
     this.ballots = machine.shared(Ballots.class, Ballots::new);
     if (hasNewDisk) {
@@ -99,7 +99,7 @@ final class RaftInvariants extends WatchedIncarnation {
   /** Checks that the recovered state includes everything that was durable before the restart. */
   @Override
   void begins(BootState boot) {
-    toldMembers = boot.isNewcomer() ? Configuration.UNKNOWN : firstMembers;
+    reportedMembers = boot.isNewcomer() ? Configuration.UNKNOWN : firstMembers;
     LogCopy.Entries committed = committed(boot.snapshot());
     log = new LogCopy(boot, committed);
     if (boot.snapshot() != null && !log.entries.agreesWith(committed, boot.snapshot().index())) {
@@ -110,7 +110,7 @@ final class RaftInvariants extends WatchedIncarnation {
     }
     LogCopy before = cluster.begin(node, log);
     log.follows(before);
-    tell((nanos, self) ->
+    emit((nanos, self) ->
         new IncarnationEvent.Found(
             nanos,
             self,
@@ -178,7 +178,7 @@ final class RaftInvariants extends WatchedIncarnation {
   void stepped(Step step) {
     Configuration members = members();
     moments.stepped(step);
-    asFollower.stepped(step, log, log.entries.members(toldMembers));
+    asFollower.stepped(step, log, log.entries.members(reportedMembers));
     ConsensusStatus status = step.after();
     boolean keepsLeading = step.before().role() == Role.LEADER && status.role() == Role.LEADER;
     step.inputs().forEach(input -> took(input, keepsLeading));
@@ -189,14 +189,14 @@ final class RaftInvariants extends WatchedIncarnation {
         case Effect.ReadReady(long token, long index) -> {
           ReadWitnesses.Served read = reads.serve(token, members);
           boolean leads = status.role() == Role.LEADER;
-          tell((nanos, self) ->
+          emit((nanos, self) ->
               new IncarnationEvent.ServedRead(
                   nanos, self, leads, status.term(), index, read.confirmed()));
           isCurrent(read, index);
         }
         case Effect.ReadDropped(long token) -> reads.answers(new NodeId(node), token);
         case Effect.Send(NodeId to, RaftMessage.ReadIndexResponse answer) -> {
-          tell((nanos, self) ->
+          emit((nanos, self) ->
               new RaftEvent.AllowedRead(
                   nanos,
                   self,
@@ -210,7 +210,7 @@ final class RaftInvariants extends WatchedIncarnation {
         default -> {}
       }
     }
-    tellMembers();
+    emitMembers();
     knows(status, status.members() != step.before().members());
     if (status.commitIndex() < step.before().commitIndex()) {
       throw new InvariantViolationException(
@@ -232,11 +232,11 @@ final class RaftInvariants extends WatchedIncarnation {
     }
   }
 
-  private void tellMembers() {
-    Configuration now = log.entries.members(toldMembers);
-    if (now.index() != toldMembersIndex) {
-      toldMembersIndex = now.index();
-      tell((nanos, self) ->
+  private void emitMembers() {
+    Configuration now = log.entries.members(reportedMembers);
+    if (now.index() != reportedMembersIndex) {
+      reportedMembersIndex = now.index();
+      emit((nanos, self) ->
           new RaftEvent.HasMembers(nanos, self, now.index(), LogEntry.words(now.members())));
     }
   }
@@ -261,7 +261,7 @@ final class RaftInvariants extends WatchedIncarnation {
    * applied.
    */
   private void knows(ConsensusStatus status, boolean areNews) {
-    Configuration members = log.entries.membersAt(status.appliedIndex(), toldMembers);
+    Configuration members = log.entries.membersAt(status.appliedIndex(), reportedMembers);
     if (status.members().index() != members.index()
         || (areNews
             && !List.copyOf(status.members().members()).equals(List.copyOf(members.members())))) {
@@ -297,18 +297,18 @@ final class RaftInvariants extends WatchedIncarnation {
       log.writesSnapshot(false);
       log.givesUp(index);
     } else if (leads && input instanceof Input.Propose propose) {
-      tellIfToLeave(propose.command());
+      emitIfRemoval(propose.command());
     } else if (leads
         && input instanceof Input.Receive(var unused, RaftMessage.ForwardProposal forwarded)) {
-      tellIfToLeave(forwarded.command().command());
+      emitIfRemoval(forwarded.command().command());
     }
   }
 
-  private void tellIfToLeave(byte[] command) {
+  private void emitIfRemoval(byte[] command) {
     if (MemberChange.isIn(command)) {
       MemberChange wish = MemberChange.read(command);
       if (wish.action() == MemberChange.Action.REMOVE && wish.member().node().name().equals(node)) {
-        tell(RaftEvent.AskedToLeave::new);
+        emit(RaftEvent.AskedToLeave::new);
       }
     }
   }
@@ -357,7 +357,7 @@ final class RaftInvariants extends WatchedIncarnation {
       cluster.learns(node, commitIndex);
       return;
     }
-    tell((nanos, self) ->
+    emit((nanos, self) ->
         new RaftEvent.Committed(
             nanos,
             self,
@@ -368,7 +368,7 @@ final class RaftInvariants extends WatchedIncarnation {
 
   private void leads(long term, Step step, Configuration members) {
     if (duties.ledTerm() != term) {
-      tell((nanos, self) -> new RaftEvent.Led(nanos, self, term, ballots.voters(self, term)));
+      emit((nanos, self) -> new RaftEvent.Led(nanos, self, term, ballots.voters(self, term)));
       ballots.elected(node, term, members);
       cluster.elected(node, term);
     }
@@ -391,7 +391,7 @@ final class RaftInvariants extends WatchedIncarnation {
     }
     latest = persist.entries();
     if (!latest.isEmpty() && latest.getFirst().index() <= log.lastIndex()) {
-      tell((nanos, self) ->
+      emit((nanos, self) ->
           new RaftEvent.Cut(
               nanos,
               self,
@@ -414,7 +414,7 @@ final class RaftInvariants extends WatchedIncarnation {
               .withEntries(members().index(), status.commitIndex()));
     }
     for (Entry entry : latest) {
-      tell((nanos, self) -> new RaftEvent.Appended(nanos, self, LogEntry.of(entry)));
+      emit((nanos, self) -> new RaftEvent.Appended(nanos, self, LogEntry.of(entry)));
       cluster.logged(node, entry.index(), entry.term(), log.entries.hash(entry.index()));
     }
   }
@@ -424,7 +424,7 @@ final class RaftInvariants extends WatchedIncarnation {
     for (Entry entry : latest) {
       if (entry.payload() instanceof Payload.Command(var unused, byte[] logged)
           && Arrays.equals(logged, command)) {
-        tell((nanos, self) -> new RaftEvent.AnsweredEarly(nanos, self, LogEntry.of(entry)));
+        emit((nanos, self) -> new RaftEvent.AnsweredEarly(nanos, self, LogEntry.of(entry)));
         cluster.answeredEarly(node, entry.index(), entry.term());
       }
     }
@@ -452,18 +452,18 @@ final class RaftInvariants extends WatchedIncarnation {
       case RaftMessage.VoteResponse answer when answer.granted() -> vote(answer, to);
       case RaftMessage.AppendRequest request -> {
         reads.leads(request, log.lastIndex());
-        duties.tells(to);
+        duties.sentAppend(to);
         // Once per term is enough, and these are the most common messages.
-        if (request.term() != toldTerm) {
-          toldTerm = request.term();
-          machine.hold(ServerInvariant.ELECTION_SAFETY, new Numbered("term", toldTerm), node);
+        if (request.term() != reportedTerm) {
+          reportedTerm = request.term();
+          machine.hold(ServerInvariant.ELECTION_SAFETY, new Numbered("term", reportedTerm), node);
         }
       }
       case RaftMessage.AppendResponse answer when answer.accepted() -> acknowledge(answer);
       case RaftMessage.ForwardProposal(long term, var command) -> forwards(to, term, command);
       case RaftMessage.ReadIndexRequest request ->
-          tell((nanos, self) -> new RaftEvent.AskedRead(nanos, self, to.name(), request.token()));
-      case SnapshotMessage.Part unused -> duties.tellsSnapshot(to);
+          emit((nanos, self) -> new RaftEvent.AskedRead(nanos, self, to.name(), request.token()));
+      case SnapshotMessage.Part unused -> duties.sentSnapshot(to);
       default -> {}
     }
   }

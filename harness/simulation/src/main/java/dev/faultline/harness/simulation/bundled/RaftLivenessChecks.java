@@ -67,7 +67,7 @@ final class RaftLivenessChecks {
     /**
      * Whether the leader has sent it a message since the last check. True before the first check.
      */
-    boolean told = true;
+    boolean contacted = true;
 
     /**
      * The length of its common log prefix with the leader at the last check and, below, the
@@ -127,10 +127,10 @@ final class RaftLivenessChecks {
   }
 
   /** Records that the leader has sent an append request to {@code to}. */
-  void tells(NodeId to) {
+  void sentAppend(NodeId to) {
     Follower follower = followers.get(to);
     if (follower != null) {
-      follower.told = true;
+      follower.contacted = true;
     }
   }
 
@@ -138,7 +138,7 @@ final class RaftLivenessChecks {
    * Records that the leader has sent a snapshot chunk to {@code to}, which counts as replication
    * progress.
    */
-  void tellsSnapshot(NodeId to) {
+  void sentSnapshot(NodeId to) {
     Follower follower = followers.get(to);
     if (follower != null) {
       follower.looksWithoutNews = 0;
@@ -162,7 +162,7 @@ final class RaftLivenessChecks {
       idleLooks = 0;
       lookNanos = nowNanos + timeoutNanos;
     } else if (nowNanos - steppedNanos > timeoutNanos / GAP_SHARE) {
-      followers.values().forEach(follower -> follower.told = true);
+      followers.values().forEach(follower -> follower.contacted = true);
       lookNanos = nowNanos + timeoutNanos;
     }
     steppedNanos = nowNanos;
@@ -297,14 +297,14 @@ final class RaftLivenessChecks {
    * entries (Raft paper, section 5.3).
    */
   private void speaksTo(NodeId name, Follower follower, Step step, LogCopy log) {
-    if (!follower.told) {
+    if (!follower.contacted) {
       throw new InvariantViolationException(
           ServerInvariant.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and has sent its member %s nothing for an election timeout"
               .formatted(node, term, name),
           about().withNodes(name.name()));
     }
-    follower.told = false;
+    follower.contacted = false;
     LogCopy copy = cluster.logOf(name);
     if (copy == null) {
       return; // It has been added but not yet started.

@@ -128,7 +128,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
           new CallFailure(refused.error().code().name(), refused.error().text(), true);
       case SimulatedConnection.UnreachableException gone ->
           new CallFailure("UNAVAILABLE", String.valueOf(gone.getMessage()), gone.sent());
-      case io.etcd.jetcd.common.exception.EtcdException told -> CallFailure.of(told);
+      case io.etcd.jetcd.common.exception.EtcdException etcdError -> CallFailure.of(etcdError);
       case TimeoutException unused -> new CallFailure("DEADLINE_EXCEEDED", "", true);
       case Throwable defect -> new CallFailure("INTERNAL", "internal error: " + defect, true);
     };

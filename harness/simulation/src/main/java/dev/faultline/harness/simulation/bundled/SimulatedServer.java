@@ -69,11 +69,12 @@ final class SimulatedServer {
             addresses.put(
                 new NodeId(known),
                 new ClusterMembers.Addresses(List.of(peerUrl(known)), List.of())));
-    ConsensusArguments told =
-        machine.shared(ConsensusArguments.class, () -> told(protocol, options));
-    NodePolicy policy = told.protocol().policy();
-    SnapshotConfig snapshots = told.snapshots();
-    KvStateMachine store = new KvStateMachine(policy, told.compaction(), snapshots.maxPartBytes());
+    ConsensusArguments parsed =
+        machine.shared(ConsensusArguments.class, () -> parseArguments(protocol, options));
+    NodePolicy policy = parsed.protocol().policy();
+    SnapshotConfig snapshots = parsed.snapshots();
+    KvStateMachine store =
+        new KvStateMachine(policy, parsed.compaction(), snapshots.maxPartBytes());
     WatchedIncarnation life =
         switch (protocol) {
           case RAFT -> new RaftInvariants(machine, options.electionTimeout());
@@ -84,7 +85,7 @@ final class SimulatedServer {
         new HostedNode<>(
             self,
             new Configuration(members),
-            told.protocol(),
+            parsed.protocol(),
             machine.disk().withSyncListener(life::synced),
             snapshots,
             judged,
@@ -100,10 +101,10 @@ final class SimulatedServer {
             policy));
   }
 
-  private static ConsensusArguments told(ServerProtocol protocol, SystemOptions options) {
+  private static ConsensusArguments parseArguments(ServerProtocol protocol, SystemOptions options) {
     List<String> arguments = new ArrayList<>(options.arguments());
     arguments.add(BundledSystem.ANY_TIME);
-    ConsensusArguments told =
+    ConsensusArguments parsed =
         ConsensusArguments.read(
             protocol,
             options.heartbeat(),
@@ -111,15 +112,15 @@ final class SimulatedServer {
             arguments,
             options.deviation().orElse(null));
     return new ConsensusArguments(
-        told.protocol(),
+        parsed.protocol(),
         anyBegins(arguments, "--snapshot-")
-            ? told.snapshots()
+            ? parsed.snapshots()
             : new SnapshotConfig(
                 SNAPSHOTS.count(),
                 SNAPSHOTS.catchUpEntries(),
-                told.snapshots().maxPartBytes(),
-                told.snapshots().maxHeldBytes()),
-        anyBegins(arguments, "--auto-compaction-") ? told.compaction() : COMPACTION);
+                parsed.snapshots().maxPartBytes(),
+                parsed.snapshots().maxHeldBytes()),
+        anyBegins(arguments, "--auto-compaction-") ? parsed.compaction() : COMPACTION);
   }
 
   private static boolean anyBegins(List<String> arguments, String beginning) {

@@ -108,13 +108,13 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
       }
     }
 
-    private void tell(Function<SimulatedNode, CompletionStage<Boolean>> word) {
+    private void sendRequest(Function<SimulatedNode, CompletionStage<Boolean>> word) {
       var unused = connection.call(word, timeout);
     }
 
     @Override
     public void requestProgress() {
-      tell(nodeSide::askProgress);
+      sendRequest(nodeSide::askProgress);
     }
 
     @Override
@@ -125,7 +125,7 @@ record SimulatedWatches(SimulatedConnection connection, Duration timeout) implem
     @Override
     public void close() {
       closed = true;
-      tell(nodeSide::close);
+      sendRequest(nodeSide::close);
     }
   }
 

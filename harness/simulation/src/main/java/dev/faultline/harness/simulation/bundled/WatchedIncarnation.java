@@ -123,7 +123,7 @@ abstract class WatchedIncarnation implements HostedNode.Host {
   void answeredEarly(byte[] command) {}
 
   /** Emits a trace event. The event is created only if the run is being traced. */
-  final void tell(EventMaker event) {
+  final void emit(EventMaker event) {
     machine.tell(() -> event.make(machine.worldNanos(), node));
   }
 
@@ -148,7 +148,7 @@ abstract class WatchedIncarnation implements HostedNode.Host {
       return;
     }
     synced = false;
-    tell((nanos, self) -> new IncarnationEvent.Synced(nanos, self, files()));
+    emit((nanos, self) -> new IncarnationEvent.Synced(nanos, self, files()));
     Runnable arrived = syncs();
     machine.onceDurable(() -> {
       arrived.run();
@@ -166,7 +166,7 @@ abstract class WatchedIncarnation implements HostedNode.Host {
 
   @Override
   public final void send(NodeId to, Message message) {
-    tellOf(to, message);
+    emitEventsFor(to, message);
     sent(to, message);
     machine.send(to.name(), message, message.sizeBytes());
   }
@@ -222,13 +222,13 @@ abstract class WatchedIncarnation implements HostedNode.Host {
           changes(before.role());
         }
         Step step = new Step(inputs, effects, before, status, nowNanos);
-        inputs.forEach(input -> tellOf(input, step));
+        inputs.forEach(input -> emitEventsFor(input, step));
         stepped(step);
       } catch (RuntimeException e) {
-        tellLastHeard(inputs, effects);
+        emitLastHeard(inputs, effects);
         throw e;
       }
-      effects.forEach(effect -> tellOf(effect, status.appliedIndex()));
+      effects.forEach(effect -> emitEventsFor(effect, status.appliedIndex()));
       return effects;
     }
 
@@ -262,7 +262,7 @@ abstract class WatchedIncarnation implements HostedNode.Host {
     }
   }
 
-  private void tellLastHeard(List<Input> inputs, List<Effect> effects) {
+  private void emitLastHeard(List<Input> inputs, List<Effect> effects) {
     if (!inputs.isEmpty()
         && inputs.getLast() instanceof Input.Receive(NodeId from, Message message)) {
       List<Object> answers = new ArrayList<>();
@@ -271,14 +271,14 @@ abstract class WatchedIncarnation implements HostedNode.Host {
           answers.add(answer);
         }
       }
-      tell((nanos, self) ->
+      emit((nanos, self) ->
           new IncarnationEvent.HeardLast(nanos, self, from.name(), message, answers));
     }
   }
 
-  private void tellOf(Input input, Step step) {
+  private void emitEventsFor(Input input, Step step) {
     if (input instanceof Input.Compact(long index, long unused)) {
-      tell((nanos, self) -> new IncarnationEvent.KeptSnapshot(nanos, self, index));
+      emit((nanos, self) -> new IncarnationEvent.KeptSnapshot(nanos, self, index));
     } else if (input instanceof Input.SnapshotReceived(Snapshot snapshot)) {
       long index = snapshot.index();
       long committed = step.before().commitIndex();
@@ -286,16 +286,16 @@ abstract class WatchedIncarnation implements HostedNode.Host {
           step.effects().stream()
               .anyMatch(
                   effect -> effect instanceof Effect.Persist persist && persist.snapshot() != null);
-      tell((nanos, self) ->
+      emit((nanos, self) ->
           taken
               ? new IncarnationEvent.TookSnapshot(nanos, self, index, committed)
               : new IncarnationEvent.RefusedSnapshot(nanos, self, index, committed));
     }
   }
 
-  private void tellOf(NodeId to, Message message) {
+  private void emitEventsFor(NodeId to, Message message) {
     if (message instanceof SnapshotMessage.Part part) {
-      tell((nanos, self) ->
+      emit((nanos, self) ->
           new IncarnationEvent.SentPart(
               nanos,
               self,
@@ -305,24 +305,24 @@ abstract class WatchedIncarnation implements HostedNode.Host {
               part.number(),
               Arrays.hashCode(part.bytes())));
     } else if (message instanceof SnapshotMessage.Wanted(long transfer, int part)) {
-      tell(
+      emit(
           (nanos, self) -> new IncarnationEvent.WantedPart(nanos, self, to.name(), transfer, part));
     }
   }
 
   /** Emits an event for a client's {@code command} that is forwarded to {@code leader}. */
   final void forwards(NodeId leader, long term, Payload.Command command) {
-    tell((nanos, self) ->
+    emit((nanos, self) ->
         new IncarnationEvent.Forwarded(
             nanos, self, leader.name(), LogEntry.of(new Entry(0, term, command))));
   }
 
-  private void tellOf(Effect effect, long appliedIndex) {
+  private void emitEventsFor(Effect effect, long appliedIndex) {
     if (effect instanceof Effect.Apply(var entry, boolean duplicate)) {
-      tell((nanos, self) ->
+      emit((nanos, self) ->
           new IncarnationEvent.Applied(nanos, self, LogEntry.of(entry), duplicate));
     } else if (effect instanceof Effect.SendSnapshot(NodeId to)) {
-      tell(
+      emit(
           (nanos, self) -> new IncarnationEvent.SentSnapshot(nanos, self, to.name(), appliedIndex));
     }
   }

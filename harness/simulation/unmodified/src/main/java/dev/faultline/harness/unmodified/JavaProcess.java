@@ -77,7 +77,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   private final List<Runnable> held = new ArrayList<>();
   private final ProcessThreads threads = new ProcessThreads();
   private final ExitHooks exitHooks = new ExitHooks();
-  private final Set<String> told = new LinkedHashSet<>();
+  private final Set<String> reportedDifferences = new LinkedHashSet<>();
 
   /** The channels through which this process has locked files. */
   private final Set<FileChannel> locked = new LinkedHashSet<>();
@@ -456,7 +456,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   @Override
   public void tell(String difference) {
-    if (told.add(difference)) {
+    if (reportedDifferences.add(difference)) {
       output.println("[simulation: " + difference + "]");
     }
   }

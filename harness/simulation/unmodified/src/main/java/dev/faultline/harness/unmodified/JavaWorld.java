@@ -310,7 +310,7 @@ final class JavaWorld implements Hooks.World {
   }
 
   private void beginSlice(SimulatedThread next) {
-    tell(next);
+    emitScheduled(next);
     running = next;
     Statics.process = next.process.place();
     Statics.loading = next.loading;
@@ -418,7 +418,7 @@ final class JavaWorld implements Hooks.World {
     return true;
   }
 
-  private void tell(SimulatedThread next) {
+  private void emitScheduled(SimulatedThread next) {
     if (!watch.equals(NodeWatch.NONE)) {
       watch.happened(new NodeEvent.Ran(scheduler.nowNanos(), next.process.name(), next.numbered()));
     }
