@@ -34,9 +34,10 @@ class ReanalysisTest {
     RunSummary after = RunSummary.read(run.resolve("run.json"));
     assertThat(after)
         .usingRecursiveComparison()
-        .ignoringFields("recheck")
-        .as("the recording tells as much as it told then")
+        .ignoringFields("recheck", "recoveryNanos")
         .isEqualTo(before);
+    // The first release omitted the time that healing itself took.
+    assertThat(after.recoveryNanos()).isEqualTo(90_325_287L).isGreaterThan(before.recoveryNanos());
     assertThat(RunResults.read(run.resolve("results.json")).errorTable()).isNotEmpty();
   }
 
