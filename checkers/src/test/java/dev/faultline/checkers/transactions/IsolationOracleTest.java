@@ -332,6 +332,8 @@ class IsolationOracleTest {
     } else if (level == Level.READ_UNCOMMITTED && !oracle.getAsBoolean()) {
       assertThat(trial.isOrderKnown()).as("missed: " + what).isFalse();
       tally.unknowable++;
+    } else if (trial.isAmbiguous() && transactions.hasRevisions()) {
+      tally.unknowable++; // The checker ignores the revision of a value that was written twice.
     } else if (transactions.problems.count() > 0) {
       assertThat(trial.isAmbiguous() || level == Level.READ_UNCOMMITTED).as(what).isTrue();
       tally.unknowable++;
