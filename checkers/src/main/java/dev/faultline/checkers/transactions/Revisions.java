@@ -161,6 +161,9 @@ final class Revisions {
   }
 
   private boolean isLeftBehind(int op) {
-    return transactions.isWrite(op) && isPlain(transactions.value(op));
+    // The revision of a retried value belongs to the attempt that did not fail.
+    return transactions.isWrite(op)
+        && isPlain(transactions.value(op))
+        && versions.write(transactions.value(op)) == op;
   }
 }

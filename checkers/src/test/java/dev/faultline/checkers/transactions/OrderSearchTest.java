@@ -140,6 +140,19 @@ class OrderSearchTest {
         .contains("G1a");
   }
 
+  @Test
+  void aFailedTransactionDoesNotLinkTheRevisionsOfItsRetries() {
+    assertThat(
+            TransactionScript.registers(
+                    SERIALIZABLE,
+                    "0 fail [w x 1] [w y 1]",
+                    "0 ok [w x 1] @5",
+                    "0 info [w y 1]",
+                    "1 ok [r x 1] @5")
+                .verdict())
+        .isEqualTo(Verdict.valid());
+  }
+
   private static void assertValid(ConsistencyModel model, String... lines) {
     assertThat(TransactionScript.lists(model, lines).verdict()).isEqualTo(Verdict.valid());
   }
