@@ -241,16 +241,16 @@ public final class Hunt {
     }
   }
 
-  /** A strategy for executing a run. */
-  private interface Way {
-    Optional<SimulatedRun> carryOut() throws IOException, EnvironmentException;
+  /** Executes one simulated run; the result is empty if the run was abandoned. */
+  private interface RunTask {
+    Optional<SimulatedRun> execute() throws IOException, EnvironmentException;
   }
 
   private static Optional<HuntedRun> make(
-      long number, SequencedMap<ScenarioKey<?>, String> options, Way way, boolean isUnmodified)
+      long number, SequencedMap<ScenarioKey<?>, String> options, RunTask task, boolean isUnmodified)
       throws IOException, EnvironmentException {
     try {
-      return way.carryOut().map(run -> new HuntedRun(number, options, run));
+      return task.execute().map(run -> new HuntedRun(number, options, run));
     } catch (Simulator.HangException e) {
       throw e;
     } catch (EnvironmentException e) {

@@ -54,7 +54,7 @@ public final class MetricsCollector {
     }
   }
 
-  /** Returns a summary of all responses so far. */
+  /** Returns the cluster's metrics, computed from the nodes' metrics responses so far. */
   public ServerMetrics summarize() {
     synchronized (answers) {
       // Take the number of leader changes from the node that saw the most.

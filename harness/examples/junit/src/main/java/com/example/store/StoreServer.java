@@ -13,8 +13,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * One node of a key-value store, the system that is tested here. The first node keeps the values,
- * on its disk before it says so; the others pass requests on to it.
+ * One node of a key-value store, the system under test. The first node writes each value to disk
+ * before acknowledging it; the others forward requests to that node.
  */
 public final class StoreServer {
 

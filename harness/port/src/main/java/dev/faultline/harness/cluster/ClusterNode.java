@@ -91,12 +91,20 @@ public interface ClusterNode {
     return false;
   }
 
-  /** Sets the node's clocks to {@code state}, if they can be controlled externally. */
+  /**
+   * Sets the node's clocks to {@code state}.
+   *
+   * @throws UnsupportedOperationException if they cannot be controlled externally
+   */
   default void setClock(ClockState state) throws IOException {
     throw new UnsupportedOperationException("the clocks of this node cannot be set");
   }
 
-  /** Reads the node's clocks, if they can be controlled externally. */
+  /**
+   * Reads the node's clocks.
+   *
+   * @throws UnsupportedOperationException if they cannot be controlled externally
+   */
   default ClockReading readClock() throws IOException {
     throw new UnsupportedOperationException("the clocks of this node cannot be read");
   }

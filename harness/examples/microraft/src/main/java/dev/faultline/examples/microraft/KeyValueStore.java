@@ -67,7 +67,7 @@ final class KeyValueStore implements StateMachine {
       case Operation.Transaction transaction ->
           new Outcome.Ok(
               new Json.Array(transaction.operations().stream().map(this::perform).toList()), null);
-      default -> throw new IllegalArgumentException("nobody offers to " + operation.f());
+      default -> throw new IllegalArgumentException("unsupported operation: " + operation.f());
     };
   }
 

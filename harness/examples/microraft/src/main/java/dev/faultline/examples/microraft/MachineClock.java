@@ -32,6 +32,6 @@ final class MachineClock extends Clock {
 
   @Override
   public Clock withZone(ZoneId zone) {
-    throw new UnsupportedOperationException("nobody asks for local time");
+    throw new UnsupportedOperationException("the simulated clock has no time zones");
   }
 }

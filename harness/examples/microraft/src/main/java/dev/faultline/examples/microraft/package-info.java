@@ -3,8 +3,8 @@
  * simulator.
  *
  * <p>A {@link dev.faultline.examples.microraft.MicroRaftNode} is a Raft node whose clock, random
- * number generator, executor, transport and store are all backed by its simulated machine. The rest
- * is what any user of the library writes: a state machine and clients.
+ * number generator, executor, transport and store are all backed by its simulated machine. The
+ * state machine and the clients are ordinary MicroRaft code.
  *
  * <p>Tested by {@code MicroRaftSystemTest}.
  */

@@ -131,7 +131,7 @@ final class SharedClass extends ClassVisitor {
       return super.visitField(access, name, descriptor, signature, value);
     }
     int seenBy = Opcodes.ACC_PUBLIC | Opcodes.ACC_PROTECTED | Opcodes.ACC_PRIVATE;
-    String array = Statics.nameOfPlaces(name, descriptor);
+    String array = Statics.perProcessFieldName(name, descriptor);
     String type = arrayType(descriptor);
     declare(array, type, access & seenBy);
     arrays.visitIntInsn(Opcodes.BIPUSH, isReference(descriptor) ? 'L' : descriptor.charAt(0));

@@ -347,7 +347,7 @@ final class SharedMethod extends MethodVisitor {
       SharedClass.use(mv, declaring.isVisibleTo(self) ? declaring : named);
     }
     Type type = Type.getType(descriptor);
-    String array = Statics.nameOfPlaces(name, descriptor);
+    String array = Statics.perProcessFieldName(name, descriptor);
     boolean isGet = opcode == Opcodes.GETSTATIC;
     super.visitFieldInsn(Opcodes.GETSTATIC, owner, array, SharedClass.arrayType(descriptor));
     if (!isGet) {

@@ -113,7 +113,8 @@ public final class Links {
     try {
       Class<?> kind = field instanceof Field known ? known.getType() : Jdk.fieldType(field);
       Field places =
-          type.getDeclaredField(Statics.nameOfPlaces(field.getName(), kind.descriptorString()));
+          type.getDeclaredField(
+              Statics.perProcessFieldName(field.getName(), kind.descriptorString()));
       places.setAccessible(true);
       return places.get(null);
     } catch (NoSuchFieldException unused) {

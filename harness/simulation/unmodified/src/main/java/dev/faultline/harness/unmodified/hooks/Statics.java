@@ -335,7 +335,7 @@ public final class Statics {
    * Returns the name of the array that replaces a static field. It includes a hash of the
    * descriptor, because obfuscated classes have fields that differ only in type.
    */
-  public static String nameOfPlaces(String field, String descriptor) {
+  public static String perProcessFieldName(String field, String descriptor) {
     return field + "$" + Integer.toHexString(descriptor.hashCode());
   }
 
