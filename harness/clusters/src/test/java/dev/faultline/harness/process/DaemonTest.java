@@ -172,11 +172,11 @@ class DaemonTest {
   @Test
   void theNextRunKillsTheDaemonsOfACrashedRunButNotAServiceThatAFaultRestarted()
       throws IOException {
-    start("n1", "");
+    NodeProcess node = start("n1", "");
     new LocalCommand(List.of("sh", "-c", startDaemon("service")), directory).run();
     long daemon = daemon("n1");
     long service = daemon("service");
-    exit.join();
+    await().until(() -> node.pid().equals(Optional.of(daemon)));
     Path ledgers = directory.resolve("ledgers");
     OrphanSweeper sweeper = new OrphanSweeper(ledgers, List.of(new ProcessSweeper()));
     assertThat(sweeper.sweep()).isEmpty();
