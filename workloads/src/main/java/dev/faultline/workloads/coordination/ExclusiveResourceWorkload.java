@@ -98,6 +98,7 @@ public final class ExclusiveResourceWorkload {
   private static final int HANDOVER_RATE = 50;
 
   private static final String LOCK_KEY = "lock";
+  private static final String ELECTION_KEY = "election";
 
   private ExclusiveResourceWorkload() {}
 
@@ -138,7 +139,7 @@ public final class ExclusiveResourceWorkload {
         (nodes, concurrency) -> locking(chosen, fenced, concurrency),
         (nodes, keys) ->
             FinalReads.throughEach(nodes.size(), keys.stream().map(Operation.Read::new).toList())
-                .then(handover(chosen, fenced, nodes.size())));
+                .then(handover(locks(chosen, fenced), LOCK_KEY + 0, chosen.of(TTL), nodes.size())));
   }
 
   private static ExclusiveResource locks(Option.Values chosen, boolean fenced) {
@@ -155,19 +156,20 @@ public final class ExclusiveResourceWorkload {
   }
 
   /**
-   * Returns the end of the final phase, in which one client per node competes for the first lock
-   * until it has changed hands.
+   * Returns the end of the final phase, in which one client per node competes for the lock or
+   * leadership {@code key} until it has changed hands.
    *
    * <p>The main phase alone may end without any holder. A client whose response was lost holds the
-   * lock without knowing it, and frequent elections keep extending its lease. This phase outlasts
-   * such a lease, so a system that has recovered always gets to grant the lock.
+   * resource without knowing it, and frequent elections keep extending its lease. This phase
+   * outlasts such a lease, so a system that has recovered always gets to grant the resource.
    */
-  private static Generator handover(Option.Values chosen, boolean fenced, int nodes) {
-    int ttlSeconds = chosen.of(TTL);
-    return Generators.eachProcess(
-            new ExclusiveResourceClient(locks(chosen, fenced), ttlSeconds, 0, LOCK_KEY + 0))
+  private static Generator handover(
+      ExclusiveResource resource, String key, int ttlSeconds, int nodes) {
+    return Generators.eachProcess(new ExclusiveResourceClient(resource, ttlSeconds, 0, key))
         .stagger(HANDOVER_RATE)
-        .limitOk(2, LockOperation.Release.class::isInstance)
+        .limitOk(
+            2,
+            done -> done instanceof LockOperation.Release || done instanceof LockOperation.Resign)
         .onThreads(thread -> thread < nodes)
         .timeLimit(
             Duration.ofSeconds(Math.min(ttlSeconds + SECONDS_BEYOND_LEASE, MAX_HANDOVER_SECONDS)));
@@ -202,11 +204,12 @@ public final class ExclusiveResourceWorkload {
         (nodes, concurrency) -> electing(elections, ttlSeconds, concurrency),
         (nodes, keys) ->
             FinalReads.throughEach(
-                nodes.size(),
-                keys.stream().map(key -> new LockOperation.TakeOver(key, ttlSeconds)).toList(),
-                ttlSeconds + SECONDS_BEYOND_LEASE, // Each attempt takes about a second.
-                Duration.ofSeconds(
-                    Math.min(2 * ttlSeconds + 2 * SECONDS_BEYOND_LEASE, MAX_SECONDS))));
+                    nodes.size(),
+                    keys.stream().map(key -> new LockOperation.TakeOver(key, ttlSeconds)).toList(),
+                    ttlSeconds + SECONDS_BEYOND_LEASE, // Each attempt takes about a second.
+                    Duration.ofSeconds(2 * ttlSeconds + 2 * SECONDS_BEYOND_LEASE))
+                .then(handover(OFFICE, ELECTION_KEY + 0, ttlSeconds, nodes.size()))
+                .timeLimit(Duration.ofSeconds(MAX_SECONDS)));
   }
 
   /**
@@ -218,7 +221,7 @@ public final class ExclusiveResourceWorkload {
     return Generators.perKey(
         elections,
         (number, unused) -> {
-          String key = "election" + number;
+          String key = ELECTION_KEY + number;
           Generator candidates =
               Generators.eachProcess(
                   new ExclusiveResourceClient(
