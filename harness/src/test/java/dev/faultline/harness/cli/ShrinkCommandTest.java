@@ -31,6 +31,7 @@ class ShrinkCommandTest {
             "hunt",
             "--system=" + system,
             "--deviation=" + bug,
+            "--workload=register",
             "--until-found",
             "--runs=100",
             "--seed=1",
@@ -73,7 +74,7 @@ class ShrinkCommandTest {
   /** This one takes five times as long. */
   @Tag("nightly")
   @Test
-  void soIsAStaleRead() throws Exception {
+  void aStaleReadIsShrunkAndItsStoryNamesTheLeader() throws Exception {
     aFindingIsMadeSmallAndStillShows("raft", "leader-local-read", " leads term ");
   }
 
