@@ -180,7 +180,7 @@ public record Diagnosis(boolean passed, List<String> advice) {
               workload.verdict() instanceof Verdict.Invalid
                   ? List.of()
                   : List.of(
-                      "The system stopped working after the wipe, so this does not show that the workload would notice lost data."));
+                      "The workload's own checker found nothing, so this does not show that the workload would notice lost data."));
     };
   }
 

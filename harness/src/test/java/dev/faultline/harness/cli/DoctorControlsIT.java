@@ -30,8 +30,8 @@ class DoctorControlsIT {
             out.toString());
 
     assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
-    assertThat(ran.out())
-        .containsSubsequence("VALID", "INVALID", "Both controls passed")
-        .doesNotContain("note");
+    assertThat(ran.out()).containsSubsequence("VALID", "INVALID", "Both controls passed");
+    // In simulation, an invariant stops the node before a client can notice the loss.
+    assertThat(ran.out().contains("checker found nothing")).isEqualTo(cluster.equals("simulated"));
   }
 }
