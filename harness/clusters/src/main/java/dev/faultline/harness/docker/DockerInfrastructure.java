@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a Docker cluster that persist across node restarts: the network, a pod for each
@@ -55,6 +56,7 @@ final class DockerInfrastructure implements Closeable {
   final RunMounts mounts;
   final Map<String, Pod> pods = new LinkedHashMap<>();
   private final RunLedger ledger;
+  private volatile @Nullable Ports ports;
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("docker-", 0).factory());
   private volatile boolean filterInstalled;
@@ -149,6 +151,7 @@ final class DockerInfrastructure implements Closeable {
           "Remove 'disk' from --faults, or use --cluster process.");
     }
     Ports free = new Ports(random);
+    ports = free;
     Map<String, String> addresses = network.assignAddresses(services.values());
     Map<String, CompletableFuture<Pod>> starting = new LinkedHashMap<>();
     services.forEach((node, service) ->
@@ -264,6 +267,7 @@ final class DockerInfrastructure implements Closeable {
           .orTimeout(GONE_WITHIN.toSeconds(), TimeUnit.SECONDS)
           .join();
       workers.shutdown();
+      Optional.ofNullable(ports).ifPresent(Ports::close);
     } catch (CompletionException e) {
       ledger.keep();
       throw new IOException(

@@ -100,11 +100,15 @@ public final class ProcessCluster {
               clients,
               metrics,
               KILLED_WITHIN.plusSeconds(NodeProcess.graceSeconds()),
-              () -> tearDown(processes, disks, ledger)),
+              () -> {
+                tearDown(processes, disks, ledger);
+                ports.close();
+              }),
           processes,
           configured);
     } catch (IOException | EnvironmentException | RuntimeException e) {
       links.close();
+      ports.close();
       disks.close();
       throw e;
     }
