@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -122,6 +123,7 @@ class LargeHistoryTest {
         .containsEntry("unknownKeys", Json.of(1));
   }
 
+  @Tag("nightly")
   @Test
   void whereverTheTimeEndsItSaysHowMuchIsLeft() throws IOException {
     Path file = write(manyKeys(300));
@@ -144,6 +146,7 @@ class LargeHistoryTest {
     assertThat(left.getLast()).isBetween(1, 600);
   }
 
+  @Tag("nightly")
   @Test
   void aHardPartTakesHalfOfTheTimeThatIsLeft() throws IOException {
     Script script = new Script();

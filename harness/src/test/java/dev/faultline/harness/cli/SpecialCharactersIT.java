@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class SpecialCharactersIT {
     return new Ended(builder.start().waitFor(), Files.readString(screen));
   }
 
+  @Tag("nightly")
   @Test
   void theBundledServerRuns() throws Exception {
     Ended ended = run("--duration 2s --faults none");

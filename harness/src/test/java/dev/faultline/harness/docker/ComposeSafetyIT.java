@@ -59,6 +59,7 @@ class ComposeSafetyIT {
     assertThat(engine.volumes(ledger.id())).isEmpty();
   }
 
+  @Tag("nightly")
   @Test
   void servicesWriteToSharedCopiesOfHostPaths() throws Exception {
     write("data/seed", "seed\n");

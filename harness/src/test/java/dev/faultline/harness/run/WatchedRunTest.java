@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that are watched do what they would have done. */
 class WatchedRunTest {
 
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource(SimulatorFault.class)
   void watchingChangesNothingInAWorldWith(SimulatorFault fault) throws Exception {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ class FoundTextsTest {
 
   private final AppendKv model = new AppendKv();
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(doubles = {0, 0.1})
   void decidesWhatManyClientsAppendAtOnce(double lost) {

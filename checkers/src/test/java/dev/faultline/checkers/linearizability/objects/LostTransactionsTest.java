@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ class LostTransactionsTest {
   private final EtcdKv model = new EtcdKv();
   private final List<Operation> operations = new ArrayList<>();
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(doubles = {0.01, 0.1, 0.2})
   void decidesWhereAnswersWereLost(double lost) {

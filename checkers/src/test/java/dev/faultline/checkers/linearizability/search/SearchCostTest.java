@@ -9,6 +9,7 @@ import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +26,7 @@ class SearchCostTest {
 
   private static final long ENDLESS = Long.MAX_VALUE / 2;
 
+  @Tag("nightly")
   @ParameterizedTest(name = "{0} in {1} bytes")
   @CsvSource(
       delimiter = '|',

@@ -6,6 +6,7 @@ import dev.faultline.raft.consensus.NodePolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random faults over many seeds; {@link SafetyOracle} watches each step of each run. */
@@ -32,6 +33,7 @@ class RaftCoreSafetyTest {
     assertThat(ready).isGreaterThan(SEEDS * 10L);
   }
 
+  @Tag("nightly")
   @Test
   void everySeedIsSafeWhileMembersAreReplaced() {
     int replaced = 0;
@@ -62,6 +64,7 @@ class RaftCoreSafetyTest {
     return trace.lines();
   }
 
+  @Tag("nightly")
   @Test
   void aGroupSurvivesLongerRunsWithSmallBatches() {
     List<Long> lengths = new ArrayList<>();

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -53,6 +54,7 @@ class DeviationDetectionTest {
         .toList();
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @MethodSource("deviations")
   void randomFaultsShowTheDeviation(RaftDeviation deviation) {

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -30,6 +31,7 @@ class KilledWriterIT {
 
   @TempDir Path directory;
 
+  @Tag("nightly")
   @Test
   void nothingThatWasAcknowledgedIsLost() throws Exception {
     long acknowledged = 0;

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -38,6 +39,7 @@ class DisturbedSnapshotTest {
             Stream.of(Arguments.of("raft", raft, seed), Arguments.of("paxos", paxos, seed)));
   }
 
+  @Tag("nightly")
   @ParameterizedTest(name = "{0}, seed {2}")
   @MethodSource("clusters")
   void theFollowerCatchesUp(String name, Protocol protocol, long seed) {

@@ -14,6 +14,7 @@ import dev.faultline.raft.requests.ProtocolConfig;
 import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.PutRequest;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ class SlowFollowerTest {
   }
 
   /** The log grows by 10,000 entries while the snapshot is on its way. */
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void catchesUpOverALinkThatTakesLongForASnapshot(boolean isPaxos) {
