@@ -64,7 +64,7 @@
  *       more indeterminate ones. The other then has all of its continuations.
  *   <li>A register moves only to values that some operation still needs.
  *   <li>States that no call in the history can distinguish are merged, if the model identifies them
- *       ({@link dev.faultline.checkers.linearizability.Model#specialized}). An example is the
+ *       ({@link dev.faultline.checkers.linearizability.Model#specializeTo}). An example is the
  *       strings that are not a prefix of any string that a get returned.
  * </ul>
  *
