@@ -25,10 +25,14 @@ class KafkaCheckerTest {
       SimulatedLogs logs =
           new SimulatedLogs(random, null).run(10 + random.nextInt(60), random.nextBoolean());
       CheckResult result = check(logs.script);
+      // A short history may have no successful poll, which leaves no evidence for VALID.
+      boolean lacksEvidence =
+          result.summary().contains("ever polled")
+              || result.summary().startsWith("no read succeeded");
       assertThat(result.verdict())
           .as(result::summary)
           .isNotInstanceOf(Verdict.Invalid.class)
-          .isEqualTo(result.summary().contains("ever polled") ? result.verdict() : Verdict.valid());
+          .isEqualTo(lacksEvidence ? result.verdict() : Verdict.valid());
     }
   }
 
