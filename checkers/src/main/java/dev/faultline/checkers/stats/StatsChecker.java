@@ -19,12 +19,12 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /** Counts operations, and returns UNKNOWN if the run tested nothing. It never returns INVALID. */
 public final class StatsChecker implements Checker {
@@ -244,16 +244,10 @@ public final class StatsChecker implements Checker {
      * or an empty string if there is none.
      */
     private String mostMet(int end, boolean ofWrites) {
-      Map<String, List<OperationError>> byCode = new LinkedHashMap<>();
-      for (int i = 0; i < end; i++) {
-        boolean counts = ofWrites ? OutcomeCounts.isWrite(history, i) : history.process(i) >= 0;
-        OperationError error = counts ? history.error(i) : null;
-        if (error != null) {
-          byCode.computeIfAbsent(error.code(), unused -> new ArrayList<>()).add(error);
-        }
-      }
-      return byCode.values().stream()
-          .max(Comparator.comparingInt(List::size))
+      IntStream events =
+          IntStream.range(0, end)
+              .filter(i -> ofWrites ? OutcomeCounts.isWrite(history, i) : history.process(i) >= 0);
+      return FrequentErrors.among(history, events)
           .map(errors ->
               String.format(
                   Locale.ROOT,

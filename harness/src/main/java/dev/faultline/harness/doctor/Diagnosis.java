@@ -8,25 +8,23 @@ import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.rules.RulesChecker;
+import dev.faultline.checkers.stats.FrequentErrors;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
  * Whether a control run had the expected result, and if not, the likely mistakes in the set-up.
  *
- * @param advice complete sentences; after a passed control, the limits of what it showed
+ * @param advice sentences for the user: likely mistakes, or caveats if the control passed
  */
 public record Diagnosis(boolean passed, List<String> advice) {
 
@@ -66,17 +64,10 @@ public record Diagnosis(boolean passed, List<String> advice) {
   }
 
   private static String neverSucceeded(History history, String function) {
+    IntStream events =
+        IntStream.range(0, history.size()).filter(event -> history.f(event).equals(function));
     String commonestError =
-        IntStream.range(0, history.size())
-            .filter(event -> history.f(event).equals(function))
-            .mapToObj(history::error)
-            .filter(Objects::nonNull)
-            .collect(
-                Collectors.groupingBy(
-                    OperationError::code, LinkedHashMap::new, Collectors.toList()))
-            .values()
-            .stream()
-            .max((one, other) -> Integer.compare(one.size(), other.size()))
+        FrequentErrors.among(history, events)
             .flatMap(errors -> errors.getFirst().message().lines().findFirst())
             .map(message -> " (" + message + ")")
             .orElse("");
