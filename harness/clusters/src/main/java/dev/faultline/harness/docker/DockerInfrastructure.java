@@ -35,7 +35,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The parts of a Docker cluster that persist across node restarts: the network, a pod for each
@@ -56,7 +55,7 @@ final class DockerInfrastructure implements Closeable {
   final RunMounts mounts;
   final Map<String, Pod> pods = new LinkedHashMap<>();
   private final RunLedger ledger;
-  private volatile @Nullable Ports ports;
+  private final Ports ports;
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("docker-", 0).factory());
   private volatile boolean filterInstalled;
@@ -66,8 +65,10 @@ final class DockerInfrastructure implements Closeable {
       ClusterEvents events,
       Map<String, Service> services,
       List<String> nodes,
-      RunLedger ledger) {
+      RunLedger ledger,
+      Ports ports) {
     this.engine = engine;
+    this.ports = ports;
     this.watch = new EngineWatch(engine, events);
     this.services = services;
     this.cleanExits = new CleanExits(nodes, events);
@@ -95,7 +96,8 @@ final class DockerInfrastructure implements Closeable {
     }
     DockerSweeper.note(ledger);
     DockerInfrastructure made =
-        new DockerInfrastructure(engine, events, services, layout.nodes(), ledger);
+        new DockerInfrastructure(
+            engine, events, services, layout.nodes(), ledger, new Ports(random));
     try {
       made.startPods(layout, random);
       made.mounts.copy(
@@ -150,22 +152,19 @@ final class DockerInfrastructure implements Closeable {
           "disk faults require a container engine that runs directly on this machine",
           "Remove 'disk' from --faults, or use --cluster process.");
     }
-    Ports free = new Ports(random);
-    ports = free;
+
     Map<String, String> addresses = network.assignAddresses(services.values());
     Map<String, CompletableFuture<Pod>> starting = new LinkedHashMap<>();
     services.forEach((node, service) ->
         starting.put(
             node,
-            CompletableFuture.supplyAsync(
-                () -> startPod(network, service, addresses, free), workers)));
+            CompletableFuture.supplyAsync(() -> startPod(network, service, addresses), workers)));
     // Waits for all attempts, even if some fail, so that cleanup finds every pod.
     CompletableFuture.allOf(starting.values().toArray(CompletableFuture<?>[]::new)).join();
     starting.forEach((node, pod) -> pods.put(node, pod.join()));
   }
 
-  private Pod startPod(
-      ClusterNetwork network, Service service, Map<String, String> addresses, Ports free) {
+  private Pod startPod(ClusterNetwork network, Service service, Map<String, String> addresses) {
     try {
       return Pod.start(
           engine.client(),
@@ -175,7 +174,7 @@ final class DockerInfrastructure implements Closeable {
           labels(),
           service,
           service.hostsFile(services.values(), addresses),
-          free);
+          ports);
     } catch (IOException e) {
       throw new CompletionException(e.getMessage(), e);
     }
@@ -267,7 +266,7 @@ final class DockerInfrastructure implements Closeable {
           .orTimeout(GONE_WITHIN.toSeconds(), TimeUnit.SECONDS)
           .join();
       workers.shutdown();
-      Optional.ofNullable(ports).ifPresent(Ports::close);
+      ports.close();
     } catch (CompletionException e) {
       ledger.keep();
       throw new IOException(
