@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides whether the clients observed enough for a violation to be visible. A store that loses
- * everything passes every consistency check if nobody can read from it, so a VALID result becomes
- * UNKNOWN in each of these cases:
+ * everything passes every consistency check if no client can read from it, so a VALID result
+ * becomes UNKNOWN in each of these cases:
  *
  * <ol>
  *   <li>Reads were attempted, and none succeeded. Watches are counted separately. A single read
@@ -54,7 +54,7 @@ public final class Observations implements HistoryReader.EventVisitor {
   private static final Set<String> READ_WORDS =
       Set.of("r read get poll contains scan select query expect".split(" "));
 
-  /** What a function does, as far as its name shows. */
+  /** The role of a function, inferred from its name. */
   private enum Role {
     READ,
     /** A read that always belongs to the end of a test. */

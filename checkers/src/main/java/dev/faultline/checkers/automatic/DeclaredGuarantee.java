@@ -142,7 +142,7 @@ public record DeclaredGuarantee(String workload, List<String> models) {
     Recognition all = Recogniser.recognise(history);
     String model = workload.equals("g-counter") ? "pn-counter" : workload;
     // Only Maelstrom's eventually consistent workloads name a model. Jepsen's "set" or "queue"
-    // does not say which guarantee the test expects.
+    // does not identify the guarantee that the test expects.
     return all.candidates().stream()
         .filter(each -> each instanceof Candidate.Special && each.name().equals(model))
         .findFirst()

@@ -212,7 +212,7 @@ public final class Recogniser {
     if (Set.of("get", "put", "append").containsAll(functions)
         && !functions.equals(Set.of("get"))
         && !shape("write").takesAny(EnumSet.complementOf(EnumSet.of(TEXT)))) {
-      // The model ignores the results of appends, so they must not be all that there is to check.
+      // The model ignores the results of appends, so the history needs other results to check.
       if (shape("read").answers.isEmpty()
           && shape("append").answersAny(EnumSet.of(INTEGER, MAP, VERSIONED, LIST))) {
         return List.of();

@@ -150,7 +150,7 @@ final class RecoveryWait {
         : watch.until(this::probeAllNodes, patience, this::shortfall);
   }
 
-  /** Returns why the last unsuccessful check says nothing about the system, if that is so. */
+  /** Returns why the last failed check is inconclusive, or empty if it is conclusive. */
   Optional<String> doubt() {
     return doubt;
   }

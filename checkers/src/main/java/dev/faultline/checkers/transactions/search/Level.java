@@ -27,7 +27,7 @@ public enum Level {
   STRONG_SNAPSHOT_ISOLATION(ConsistencyModel.STRONG_SNAPSHOT_ISOLATION, Reads.SNAPSHOT, REALTIME),
   STRICT_SERIALIZABLE(ConsistencyModel.STRICT_SERIALIZABLE, Reads.SERIAL, REALTIME);
 
-  /** What a read may return, given the commit order. */
+  /** The versions that a read may return, given the commit order. */
   public enum Reads {
     /** Any version that was committed earlier. */
     COMMITTED,

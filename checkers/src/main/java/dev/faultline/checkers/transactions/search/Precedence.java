@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The graph of what must precede what in every order that satisfies a level.
+ * The graph of ordering constraints that hold in every order that satisfies a level.
  *
  * <p>Under snapshot isolation a transaction has two nodes, its snapshot and its commit. Under the
  * other levels they are the same node. The remaining nodes are points in real time, which keep the

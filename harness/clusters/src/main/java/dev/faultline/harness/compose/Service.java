@@ -39,7 +39,7 @@ public record Service(
     RestartPolicy restart,
     Role role) {
 
-  /** What a service's own definition says about whether it is meant to exit. */
+  /** Whether a service is expected to exit, according to its definition. */
   public enum Role {
     /** It has ports or a health check, or is always restarted. */
     SERVER,

@@ -1,6 +1,6 @@
 package dev.faultline.harness.cluster;
 
-/** What runs a cluster's nodes: one of the kinds of real cluster, or one of the simulators. */
+/** The environment in which nodes run: a kind of real cluster, or a simulator. */
 public enum Platform {
   PROCESS(ClusterKind.PROCESS),
   DOCKER(ClusterKind.DOCKER),

@@ -33,7 +33,7 @@ public record CommandEnd(int exitCode, String output) {
     output = output.substring(Math.max(0, output.length() - MAX_OUTPUT));
   }
 
-  /** Returns the first line of the output that says that a program is not installed. */
+  /** Returns the first line of the output that reports a missing program. */
   public Optional<String> missingProgram() {
     return output.lines().filter(MISSING_PROGRAM.asMatchPredicate()).findFirst();
   }

@@ -5,7 +5,7 @@
  * each report a change to a {@link dev.faultline.harness.crash.CrashModel} just before it happens.
  * The model keeps undo logs, one for each file ({@code UnsyncedFile}) and one for all directory
  * entries ({@code UnsyncedEntries}). A sync shortens the logs, and a power loss undoes a random
- * part of what is left.
+ * part of the remaining entries.
  *
  * <p>Where the model is unsure, it keeps data. Keeping too much can hide a bug, but dropping too
  * much would blame a correct program. {@code docs/explanation/disk-crash-model.md} states the

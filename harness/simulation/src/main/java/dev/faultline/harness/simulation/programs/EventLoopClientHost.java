@@ -204,7 +204,7 @@ public final class EventLoopClientHost extends ClientHost {
         : probe(() -> get(server, "/metrics", timeout));
   }
 
-  /** Starts probes one at a time, and completes their results in a task of their own. */
+  /** Starts probes one at a time, and completes their results in a separate task. */
   private <T> CompletionStage<T> probe(Supplier<CompletionStage<T>> probe) {
     CompletableFuture<T> result = new CompletableFuture<>();
     waitingProbes.add(() ->

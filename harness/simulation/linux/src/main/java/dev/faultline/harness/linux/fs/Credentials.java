@@ -21,8 +21,8 @@ import java.nio.file.Path;
 import java.util.stream.Collectors;
 
 /**
- * Sets the real user namespace and capabilities of a node's processes. The ids that programs are
- * told are emulated separately, by {@code UserCalls}. See user_namespaces(7) and capabilities(7).
+ * Sets the real user namespace and capabilities of a node's processes. The ids that programs see
+ * are emulated separately, by {@code UserCalls}. See user_namespaces(7) and capabilities(7).
  */
 final class Credentials {
 

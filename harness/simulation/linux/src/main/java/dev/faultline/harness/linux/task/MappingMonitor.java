@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Tells the crash model which parts of files become writable through shared memory mappings. The
+ * Notifies the crash model when parts of files become writable through shared memory mappings. The
  * kernel performs the calls. They stop only if the disk tracks writes; see {@link SeccompFilter}.
  */
 public final class MappingMonitor {

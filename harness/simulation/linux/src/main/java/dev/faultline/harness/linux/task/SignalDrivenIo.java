@@ -35,7 +35,7 @@ public final class SignalDrivenIo implements Descriptor.Watcher {
     this.isEnabled = isEnabled;
   }
 
-  /** Returns the virtual pid that gets the signal, a negated process group id, or 0 for nobody. */
+  /** Returns the virtual pid that gets the signal, a negated process group id, or 0 if unset. */
   public int owner() {
     return owner;
   }
@@ -47,7 +47,7 @@ public final class SignalDrivenIo implements Descriptor.Watcher {
   @Override
   public void changed(int ready) {
     if (isEnabled && !file.isClosed() && (ready & (POLLIN | POLLHUP | POLLERR)) != 0) {
-      // A task of its own, because another thread may be in the middle of a system call now.
+      // Use a separate task, because another thread may be in the middle of a system call now.
       var _ = world.scheduler().forAnyThread().after(0, this::signalOwner);
     }
   }

@@ -101,7 +101,7 @@ public final class SignalTimers implements SyscallHandler {
       if (process.hasExited()) {
         return;
       }
-      // Periods that the clock has jumped over send no signals of their own.
+      // Periods that the clock has skipped count as overruns, not as separate signals.
       overruns =
           intervalNanos == 0 ? 0 : Math.max(0, nowOf(process, clock) - dueNanos) / intervalNanos;
       set(intervalNanos == 0 ? 0 : dueNanos + (overruns + 1) * intervalNanos, intervalNanos);
