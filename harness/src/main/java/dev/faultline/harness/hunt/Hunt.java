@@ -72,7 +72,7 @@ public final class Hunt {
   }
 
   private final GivenOptions given;
-  private final ScenarioGenerator drawer;
+  private final ScenarioGenerator generator;
   private final Seed seed;
   private final Limits limits;
   private final Listener listener;
@@ -93,7 +93,7 @@ public final class Hunt {
    */
   public Hunt(GivenOptions given, Seed seed, Limits limits, Listener listener) {
     this.given = given;
-    this.drawer = ScenarioGenerator.of(given);
+    this.generator = ScenarioGenerator.of(given);
     this.seed = seed;
     this.limits = limits;
     this.listener = listener;
@@ -116,7 +116,7 @@ public final class Hunt {
 
   /** Returns whether the system file allows no faults and the user has not specified any either. */
   public boolean lacksFaults() {
-    return drawer.faults().isEmpty()
+    return generator.space().faults().isEmpty()
         && given.text(FaultSettings.FAULTS).isEmpty()
         && given.text(FaultSettings.PLAN).isEmpty();
   }
@@ -182,12 +182,13 @@ public final class Hunt {
             return Optional.of(() ->
                 end.isDone()
                     ? Optional.empty()
-                    : make(number, lead.isPresent() ? lead.get() : drawer.draw(runSeed), given));
+                    : make(number, lead.isPresent() ? lead.get() : generator.draw(runSeed), given));
           }
 
           @Override
           public void take(HuntedRun run) throws IOException {
             leads.add(run);
+            generator.learn(run);
             report(run);
           }
         });

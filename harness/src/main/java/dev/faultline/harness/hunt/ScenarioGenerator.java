@@ -1,10 +1,6 @@
 package dev.faultline.harness.hunt;
 
-import com.google.common.collect.Sets;
 import dev.faultline.harness.Seed;
-import dev.faultline.harness.UserError;
-import dev.faultline.harness.cluster.Platform;
-import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -12,26 +8,17 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
-import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
-import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemOptions;
-import dev.faultline.nemeses.fault.FaultSpec;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,48 +28,15 @@ import java.util.stream.Stream;
  * timing: for example few nodes, a light load, short election timeouts, small requests, or a single
  * kind of fault.
  *
- * @param given the options common to all runs, from the user or the system file
- * @param faults the faults to choose from: the option text for each kind
- * @param variants the system's configuration variants; empty for unmodified servers
- * @param workloads the workloads to choose from: the option names of each, by workload name
+ * <p>A list of {@linkplain Strategy strategies} proposes the options. This class then makes them
+ * consistent with each other and with those that the user gave.
  */
-public record ScenarioGenerator(
-    GivenOptions given,
-    Map<String, String> faults,
-    List<String> variants,
-    boolean changesMembers,
-    SortedMap<String, Set<String>> workloads) {
+public final class ScenarioGenerator {
 
-  private static final List<String> FAULTS =
-      List.of("partition", "kill", "pause", "slow", "lossy", "reset", "disconnect");
   private static final String FAULTS_OF_ONE_NODE = "kill,pause";
 
-  /**
-   * Network faults, which are available in simulation even for a system whose processes connect
-   * directly.
-   */
-  private static final List<String> FAULTS_OF_LINKS =
-      List.of("partition", "slow", "lossy", "reset", "disconnect");
-
-  /** The node count from which a system is assumed to support larger clusters too. */
-  private static final int REPLICATED = 3;
-
-  private static final String MEMBER = "member";
-  private static final String STALL = "disk:stall-leader";
-
   /** One in this many runs also changes the membership, if the system supports that. */
-  private static final int MEMBER_CHANGES_IN = 6;
-
-  /**
-   * The workloads, repeated according to their weight. Registers find most consensus bugs fastest,
-   * but bugs in deletions, watches, leases and locks need the other workloads.
-   */
-  private static final List<String> WORKLOADS =
-      Stream.concat(
-              Collections.nCopies(8, "register").stream(),
-              Stream.of(
-                  "append", "append", "watch", "watch", "discovery", "lock", "election", "queue"))
-          .toList();
+  private static final int MEMBER_CHANGES_ONE_IN = 6;
 
   private static final List<SimulatorFault> OF_JAVA_SERVERS =
       List.of(SimulatorFault.ABSENCE, SimulatorFault.BLACKOUT, SimulatorFault.STATICS);
@@ -94,31 +48,39 @@ public record ScenarioGenerator(
           SimulatorFault.OPERATORS,
           SimulatorFault.COUPS);
 
+  private final SearchSpace space;
+  private final List<Strategy> strategies;
+
+  private ScenarioGenerator(SearchSpace space) {
+    this.space = space;
+    this.strategies = strategies(space);
+  }
+
+  /** Returns the strategies in the order in which they apply. Later ones override earlier ones. */
+  static List<Strategy> strategies(SearchSpace space) {
+    List<Strategy> all = new ArrayList<>();
+    all.add(new CommonOptions());
+    if (space.isLinuxProgram()) {
+      all.add(new Themes());
+    }
+    if (space.changesMembers()) {
+      all.add(ScenarioGenerator::changeMembers);
+    }
+    return all;
+  }
+
+  /** Creates a generator for runs that have the options {@code asked} in common. */
+  public static ScenarioGenerator of(GivenOptions asked) {
+    return new ScenarioGenerator(SearchSpace.of(asked));
+  }
+
   /**
-   * The workload that exercises etcd's entire API. If supported, it is used in one of {@code
-   * REQUESTS_IN} runs.
+   * Returns a generator restricted to the faults that {@code other} supports too, so that two
+   * systems get the same runs.
    */
-  private static final String REQUESTS = "requests";
-
-  private static final int REQUESTS_IN = 8;
-
-  /** One in this many runs is a {@linkplain #prolong long} one. */
-  private static final int LONG_ONE_IN = 24;
-
-  /** The workloads whose clients rely on leases. */
-  private static final List<String> OF_LEASES = List.of("discovery", "election", "lock");
-
-  private static final ScenarioKey<?> BOOKMARKS = Scenario.key("bookmarks").orElseThrow();
-  private static final ScenarioKey<?> KEYS_AT_ONCE = Scenario.key("keys").orElseThrow();
-  private static final ScenarioKey<?> KEY_LENGTH = Scenario.key("ops-per-key").orElseThrow();
-  private static final ScenarioKey<?> READER_SHARE = Scenario.key("readers").orElseThrow();
-  private static final ScenarioKey<?> LOCKING = Scenario.key("locking").orElseThrow();
-
-  /**
-   * The option for lock holders that stall beyond their lease. Such clients violate lock guarantees
-   * on their own.
-   */
-  private static final ScenarioKey<?> SLEEPERS = Scenario.key("sleepers").orElseThrow();
+  public ScenarioGenerator inCommonWith(ScenarioGenerator other) {
+    return new ScenarioGenerator(space.inCommonWith(other.space));
+  }
 
   /** Returns whether a hunt chooses the value of {@code key} for each run, unless it is given. */
   public static boolean varies(ScenarioKey<?> key) {
@@ -136,150 +98,30 @@ public record ScenarioGenerator(
             FaultSettings.FOR,
             Workloads.WORKLOAD,
             SimulatorFaultOptions.WITH,
-            BOOKMARKS,
-            KEYS_AT_ONCE,
-            KEY_LENGTH,
-            READER_SHARE,
-            LOCKING)
+            CommonOptions.PROGRESS_REQUESTS,
+            CommonOptions.KEYS,
+            CommonOptions.OPS_PER_KEY,
+            CommonOptions.READERS,
+            CommonOptions.LOCKING)
         .contains(key);
   }
 
-  /** Creates a generator for runs that have the options {@code asked} in common. */
-  public static ScenarioGenerator of(GivenOptions asked) {
-    Scenario scenario = Scenario.resolve(asked);
-    GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
-    Map<String, String> faults = faults(scenario, ofSystem);
-    ofSystem =
-        faults.isEmpty()
-            ? ofSystem.with(FaultSettings.FAULTS, "none")
-            : ofSystem.without(FaultSettings.FAULTS); // Each run gets a random subset.
-    if (scenario.cluster().nodes() >= REPLICATED) {
-      ofSystem = ofSystem.without(ClusterSettings.NODES);
-    }
-    GivenOptions given = ofSystem.overlaidWith(asked);
-    List<String> variants =
-        RunSetup.isSimulatedInProcess(scenario)
-            ? RunSetup.askSimulator(scenario, Simulator::variants)
-            : List.of();
-    GivenOptions simulated = asked.with(ClusterSettings.CLUSTER, "simulated");
-    boolean changesMembers =
-        isPossible(asked, Scenario.resolve(simulated.with(FaultSettings.FAULTS, MEMBER)));
-    SortedMap<String, Set<String>> workloads = new TreeMap<>();
-    if (given.text(Workloads.WORKLOAD).isEmpty()) {
-      for (String workload : Sets.union(new TreeSet<>(WORKLOADS), Set.of(REQUESTS))) {
-        Scenario with = Scenario.resolve(simulated.with(Workloads.WORKLOAD, workload));
-        if (isPossible(asked, with)) {
-          workloads.put(workload, WorkloadCatalog.optionsOf(with));
-        }
-      }
-    }
-    workloads.put(scenario.workload(), WorkloadCatalog.optionsOf(scenario));
-    // Hunts of Java servers spend their runs on the optional simulator faults instead.
-    if (!faults.isEmpty()
-        && RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR)
-        && isPossible(asked, Scenario.resolve(simulated.with(FaultSettings.FAULTS, STALL)))) {
-      faults.put(STALL, STALL);
-    }
-    return new ScenarioGenerator(given, faults, variants, changesMembers, workloads);
+  SearchSpace space() {
+    return space;
   }
 
-  /**
-   * Returns a generator restricted to the faults that {@code other} supports too, so that two
-   * systems get the same runs.
-   */
-  public ScenarioGenerator inCommonWith(ScenarioGenerator other) {
-    Map<String, String> common = new LinkedHashMap<>(faults);
-    if (!other.faults.containsKey(STALL)) {
-      common.remove(STALL);
-    }
-    return new ScenarioGenerator(
-        given, common, variants, changesMembers && other.changesMembers, workloads);
-  }
-
-  /**
-   * Returns the fault kinds that runs of the system may use: all, unless its system file lists
-   * some. A store without persistence or replication would otherwise appear to be broken.
-   */
-  private static Map<String, String> faults(Scenario scenario, GivenOptions ofSystem) {
-    Map<String, String> faults = new LinkedHashMap<>();
-    if (!ofSystem.options().containsKey(FaultSettings.FAULTS)) {
-      FAULTS.forEach(kind -> faults.put(kind, kind));
-      return faults;
-    }
-    for (FaultSpec fault : scenario.faults().kinds()) {
-      faults.merge(fault.kind().word(), fault.toString(), (one, other) -> one + "," + other);
-    }
-    if (!faults.isEmpty()
-        && RunSetup.ask(scenario, system -> system.peerRouting() == PeerRouting.DIRECT)) {
-      FAULTS_OF_LINKS.forEach(kind -> faults.putIfAbsent(kind, kind));
-    }
-    return faults;
-  }
-
-  /** Returns the allowed faults among {@code drawn}, or all allowed faults if that leaves none. */
-  private String possible(String drawn) {
-    String left =
-        Stream.of(drawn.split(","))
-            .map(kind -> kind.equals(MEMBER) ? kind : faults.getOrDefault(kind, ""))
-            .filter(kind -> !kind.isEmpty())
-            .collect(Collectors.joining(","));
-    return left.isEmpty() ? String.join(",", faults.values()) : left;
-  }
-
-  /**
-   * Returns whether the scenario {@code with} uses all given options and the system supports it.
-   */
-  private static boolean isPossible(GivenOptions given, Scenario with) {
-    List<ScenarioKey<?>> specified =
-        Scenario.keys().stream().filter(key -> given.text(key).isPresent()).toList();
-    if (!with.unused(specified).isEmpty()) {
-      return false;
-    }
-    try {
-      RunSetup.of(with).close();
-      return true;
-    } catch (UserError unused) {
-      return false;
-    }
+  /** Passes a finished run to the strategies; see {@link Strategy#learn}. */
+  void learn(HuntedRun run) {
+    strategies.forEach(strategy -> strategy.learn(run));
   }
 
   /** Returns the generated options for the run with {@code seed}, in display order. */
   public SequencedMap<ScenarioKey<?>, String> draw(Seed seed) {
-    RandomGenerator random = seed.fork("scenario").random();
-    SequencedMap<ScenarioKey<?>, String> drawn = new LinkedHashMap<>();
-    drawn.put(ClusterSettings.NODES, one(List.of("3", "3", "5"), random));
-    drawn.put(LoadSettings.CONCURRENCY, one(List.of("2n", "4n", "6n"), random));
-    drawn.put(LoadSettings.CLIENTS, one(List.of("pinned", "pinned", "roaming"), random));
-    drawn.put(LoadSettings.RATE, one(List.of("50", "200", "400", "1000"), random));
-    drawn.put(LoadSettings.DURATION, one(List.of("10s", "20s", "30s"), random));
-    drawn.put(ClusterSettings.ELECTION, one(List.of("200ms", "500ms", "1s", "2s"), random));
-    drawn.put(FaultSettings.FAULTS, String.join(",", some(FAULTS, random)));
-    drawn.put(FaultSettings.EVERY, one(List.of("1s", "2s", "4s", "8s"), random));
-    drawn.put(FaultSettings.FOR, one(List.of("100ms", "500ms", "1s", "3s"), random));
-    drawn.put(READER_SHARE, one(List.of("0", "50", "50", "90"), random));
-    drawn.put(ClusterSettings.ARGUMENTS, variants.isEmpty() ? "" : one(variants, random));
-    // Heartbeats per election timeout; the system requires at least five.
-    int heartbeats = one(List.of(5, 10, 10, 25), random);
-    int keys = one(List.of(1, 4, 4, 12), random);
-    drawn.put(Workloads.WORKLOAD, one(WORKLOADS, random));
-    if (workloads.containsKey(REQUESTS) && seed.fork(REQUESTS).random().nextInt(REQUESTS_IN) == 0) {
-      drawn.put(Workloads.WORKLOAD, REQUESTS);
-    }
-    boolean isLong = !variants.isEmpty() && random.nextInt(LONG_ONE_IN) == 0;
-    if (variants.isEmpty()) {
-      narrow(drawn, random);
-      trustLeases(drawn, seed.fork("leases").random());
-    } else if (isLong) {
-      prolong(drawn);
-    }
-    if (changesMembers && seed.fork("members").random().nextInt(MEMBER_CHANGES_IN) == 0) {
-      drawn.merge(FaultSettings.FAULTS, MEMBER, (others, member) -> others + "," + member);
-    }
-    // Some clients wait until the server times out, and so receive its error.
-    drawn.put(LoadSettings.TIMEOUT, one(List.of("1s", "1s", "1s", "10s"), random));
-    drawn.put(LOCKING, one(List.of("service", "recipe"), random));
-    drawn.put(SLEEPERS, "0");
-    if (!workloads.containsKey(drawn.get(Workloads.WORKLOAD))) {
+    RunDraft run = new RunDraft(space, seed);
+    strategies.forEach(strategy -> strategy.apply(run));
+    SequencedMap<ScenarioKey<?>, String> drawn = run.options();
+    GivenOptions given = space.given();
+    if (!space.workloads().containsKey(drawn.get(Workloads.WORKLOAD))) {
       drawn.remove(Workloads.WORKLOAD);
     }
     // Given options take precedence. Values were drawn for them anyway, so that setting one option
@@ -291,23 +133,14 @@ public record ScenarioGenerator(
             given
                 .overlaidWith(GivenOptions.ofOptions(drawn))
                 .with(ClusterSettings.CLUSTER, "simulated"));
-    fitTimes(scenario.cluster().options(), heartbeats, drawn);
-    fitKeys(scenario.load().concurrency(), keys, drawn);
-    if (scenario.cluster().nodes() == 1) {
-      drawn.computeIfPresent(FaultSettings.FAULTS, (unused, unused2) -> FAULTS_OF_ONE_NODE);
-    }
-    drawn.computeIfPresent(FaultSettings.FAULTS, (unused, kinds) -> possible(kinds));
-    drawn.keySet().removeIf(key -> !scenario.unused(List.of(key)).isEmpty());
-    Set<String> ofWorkload = Objects.requireNonNull(workloads.get(scenario.workload()));
-    for (ScenarioKey<?> key :
-        List.of(BOOKMARKS, KEYS_AT_ONCE, KEY_LENGTH, READER_SHARE, LOCKING, SLEEPERS)) {
-      if (!ofWorkload.contains(key.word())) {
-        drawn.remove(key);
-      }
-    }
-    // Linux programs get disk stalls, but support none of the optional simulator faults.
-    if (!faults.containsKey(STALL) && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
-      drawn.put(SimulatorFaultOptions.WITH, askedFor(seed.fork("asked for").random(), isLong));
+    fitTimes(scenario.cluster().options(), run.heartbeats, drawn);
+    fitKeys(scenario.load().concurrency(), run.keys, drawn);
+    drawn.computeIfPresent(
+        FaultSettings.FAULTS, (unused, faults) -> fitFaults(faults, scenario, run));
+    removeUnused(scenario, drawn);
+    // Linux programs support none of the optional simulator faults.
+    if (!space.isLinuxProgram() && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
+      drawn.put(SimulatorFaultOptions.WITH, simulatorFaults(run));
     }
     drawn.values().removeIf(String::isEmpty);
     drawn.putFirst(ClusterSettings.CLUSTER, "simulated"); // Overrides a scenario file.
@@ -315,80 +148,42 @@ public record ScenarioGenerator(
     return drawn;
   }
 
-  /**
-   * Configures a run of several minutes with few restarts, because leaks take time to show and a
-   * crash resets them. Heartbeats are slow, since they would otherwise dominate the cost of such a
-   * run.
-   */
-  private static void prolong(Map<ScenarioKey<?>, String> drawn) {
-    drawn.put(LoadSettings.DURATION, "5m");
-    drawn.put(LoadSettings.RATE, "100");
-    drawn.put(ClusterSettings.ELECTION, "2s");
-    drawn.put(FaultSettings.FAULTS, "partition,pause,slow");
-    drawn.put(FaultSettings.EVERY, "30s");
-    drawn.put(FaultSettings.FOR, "3s");
-    drawn.put(SimulatorFaultOptions.WITHOUT, "flicker,outage,decay");
-  }
-
-  /**
-   * Narrows the options to those that most bugs in unmodified servers need, since their runs cost a
-   * thousand times as much as others. Nodes are restarted and stay down long enough to miss
-   * updates. Most clusters are large enough to lose two nodes at once. Keys are retired early,
-   * because the next write would hide that the previous one was lost.
-   */
-  private static void narrow(Map<ScenarioKey<?>, String> drawn, RandomGenerator random) {
-    drawn.put(ClusterSettings.NODES, one(List.of("3", "5", "5", "5"), random));
-    drawn.put(LoadSettings.RATE, one(List.of("200", "400"), random));
-    drawn.put(LoadSettings.DURATION, one(List.of("10s", "20s"), random));
-    drawn.put(KEY_LENGTH, one(List.of("10", "20", "150"), random));
-    drawn.put(FaultSettings.EVERY, one(List.of("1s", "2s", "4s"), random));
-    drawn.put(FaultSettings.FOR, one(List.of("1s", "2s"), random));
-    drawn.put(
-        FaultSettings.FAULTS, one(List.of("kill", "kill", "kill,pause", "kill,partition"), random));
+  private static void changeMembers(RunDraft run) {
+    if (run.random("members").nextInt(MEMBER_CHANGES_ONE_IN) == 0 && !run.hasOneNode()) {
+      run.addFault(SearchSpace.MEMBER);
+    }
   }
 
   /**
    * Randomly chooses the optional simulator faults. Each is more likely for Java servers, which get
    * few runs.
    */
-  private String askedFor(RandomGenerator random, boolean isLong) {
-    List<SimulatorFault> all = variants.isEmpty() ? OF_JAVA_SERVERS : OF_THE_BUNDLED_SERVER;
-    int oneIn = variants.isEmpty() ? 2 : 4;
+  private String simulatorFaults(RunDraft run) {
+    RandomGenerator random = run.random("asked for");
+    List<SimulatorFault> all = space.isBundledServer() ? OF_THE_BUNDLED_SERVER : OF_JAVA_SERVERS;
+    int oneIn = space.isBundledServer() ? 4 : 2;
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
-        .filter(fault -> fault != SimulatorFault.OPERATORS || changesMembers)
-        .filter(fault -> fault == SimulatorFault.SILENCE || !isLong)
+        .filter(fault -> fault != SimulatorFault.OPERATORS || space.changesMembers())
+        .filter(fault -> fault == SimulatorFault.SILENCE || !run.isLong)
         .map(SimulatorFault::storedWord)
         .collect(Collectors.joining(","));
   }
 
-  /**
-   * Makes half of the runs of a system with leases target them: the leader stalls for longer than a
-   * lease lasts, another node takes over, and then the old leader continues.
-   */
-  private void trustLeases(Map<ScenarioKey<?>, String> drawn, RandomGenerator random) {
-    // Often off, because a wrong progress notification to a watcher would mask other bugs.
-    drawn.put(BOOKMARKS, one(List.of("yes", "no", "no"), random));
-    List<String> possible = OF_LEASES.stream().filter(name -> workloads.containsKey(name)).toList();
-    if (possible.isEmpty() || !faults.containsKey(STALL) || random.nextBoolean()) {
-      return;
+  private String fitFaults(String drawn, Scenario scenario, RunDraft run) {
+    String faults = drawn;
+    if (scenario.cluster().nodes() == 1) {
+      faults = drawn.contains(SearchSpace.POWER_CUT) ? SearchSpace.POWER_CUT : FAULTS_OF_ONE_NODE;
     }
-    drawn.put(Workloads.WORKLOAD, one(possible, random));
-    drawn.put(ClusterSettings.NODES, "3");
-    drawn.put(ClusterSettings.ELECTION, one(List.of("500ms", "1s"), random));
-    drawn.put(LoadSettings.CONCURRENCY, "2n");
-    drawn.put(LoadSettings.RATE, "100");
-    drawn.put(LoadSettings.DURATION, "20s");
-    drawn.put(FaultSettings.FAULTS, one(List.of(STALL, STALL, STALL + ",pause"), random));
-    drawn.put(FaultSettings.EVERY, "8s");
-    drawn.put(FaultSettings.FOR, "5s");
+    return Stream.concat(Stream.of(space.allowedAmong(faults)), run.addedFaults().stream())
+        .collect(Collectors.joining(","));
   }
 
   private void fitTimes(SystemOptions times, int heartbeats, Map<ScenarioKey<?>, String> drawn) {
-    if (given.text(ClusterSettings.HEARTBEAT).isEmpty()) {
+    if (space.given().text(ClusterSettings.HEARTBEAT).isEmpty()) {
       Duration heartbeat = times.electionTimeout().dividedBy(heartbeats);
       drawn.put(ClusterSettings.HEARTBEAT, Math.max(1, heartbeat.toMillis()) + "ms");
-    } else if (given.text(ClusterSettings.ELECTION).isEmpty()) {
+    } else if (space.given().text(ClusterSettings.ELECTION).isEmpty()) {
       Duration least = times.heartbeat().multipliedBy(heartbeats);
       if (times.electionTimeout().compareTo(least) < 0) {
         drawn.put(ClusterSettings.ELECTION, least.toMillis() + "ms");
@@ -401,29 +196,21 @@ public record ScenarioGenerator(
    * client.
    */
   private void fitKeys(int concurrency, int keys, Map<ScenarioKey<?>, String> drawn) {
-    Optional<String> specified = given.text(KEYS_AT_ONCE);
+    Optional<String> specified = space.given().text(CommonOptions.KEYS);
     if (specified.isEmpty()) {
-      drawn.put(KEYS_AT_ONCE, Integer.toString(Math.min(keys, concurrency)));
+      drawn.put(CommonOptions.KEYS, Integer.toString(Math.min(keys, concurrency)));
     } else if (specified.get().matches("\\d{1,9}")
         && Integer.parseInt(specified.get()) > concurrency) {
       drawn.computeIfPresent(LoadSettings.CONCURRENCY, (unused, unused2) -> specified.get());
     }
   }
 
-  private static <T> T one(List<T> of, RandomGenerator random) {
-    return of.get(random.nextInt(of.size()));
-  }
-
-  /**
-   * Returns a non-empty random subset, in which each element is included with probability one half.
-   */
-  private static List<String> some(List<String> of, RandomGenerator random) {
-    List<String> chosen = new ArrayList<>();
-    for (String candidate : of) {
-      if (random.nextBoolean()) {
-        chosen.add(candidate);
-      }
-    }
-    return chosen.isEmpty() ? List.of(one(of, random)) : chosen;
+  /** Removes the options that have no effect, such as those of other workloads. */
+  private void removeUnused(Scenario scenario, Map<ScenarioKey<?>, String> drawn) {
+    drawn.keySet().removeIf(key -> !scenario.unused(List.of(key)).isEmpty());
+    Set<String> ofWorkload = Objects.requireNonNull(space.workloads().get(scenario.workload()));
+    drawn
+        .keySet()
+        .removeIf(key -> Workloads.options().contains(key) && !ofWorkload.contains(key.word()));
   }
 }

@@ -84,7 +84,7 @@ public final class Workloads {
   }
 
   /** Returns the keys of all workload options. */
-  static List<ScenarioKey<?>> options() {
+  public static List<ScenarioKey<?>> options() {
     return List.copyOf(OPTIONS.values());
   }
 

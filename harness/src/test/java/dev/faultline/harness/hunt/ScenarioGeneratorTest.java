@@ -28,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is drawn can be run, whatever was said. */
+/** The generated options give a valid run, whichever options the user gave. */
 class ScenarioGeneratorTest {
 
   private static final int DRAWS = 100;
 
-  static List<Map<String, String>> said() {
+  static List<Map<String, String>> fixed() {
     return List.of(
         Map.of(),
         Map.of("nodes", "1"),
@@ -46,14 +46,14 @@ class ScenarioGeneratorTest {
   }
 
   @ParameterizedTest
-  @MethodSource("said")
-  void whatIsDrawnFitsWhatWasSaid(Map<String, String> said) throws Exception {
+  @MethodSource("fixed")
+  void generatedOptionsFitTheGivenOnes(Map<String, String> fixed) throws Exception {
     Map<ScenarioKey<?>, String> options = new HashMap<>();
-    said.forEach((word, text) -> options.put(Scenario.key(word).orElseThrow(), text));
+    fixed.forEach((word, text) -> options.put(Scenario.key(word).orElseThrow(), text));
     GivenOptions given = GivenOptions.ofOptions(options);
-    ScenarioGenerator drawer = ScenarioGenerator.of(given);
+    ScenarioGenerator generator = ScenarioGenerator.of(given);
     for (int i = 0; i < DRAWS; i++) {
-      Map<ScenarioKey<?>, String> drawn = drawer.draw(new Seed(i));
+      Map<ScenarioKey<?>, String> drawn = generator.draw(new Seed(i));
       assertThat(drawn).doesNotContainKeys(options.keySet().toArray(ScenarioKey<?>[]::new));
       Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)));
       assertThat(scenario.unused(drawn.keySet())).isEmpty();
@@ -63,10 +63,10 @@ class ScenarioGeneratorTest {
 
   @Test
   void everyOptionHasSeveralValues() throws Exception {
-    ScenarioGenerator drawer = ScenarioGenerator.of(GivenOptions.NONE);
+    ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
     Set<String> values = new HashSet<>();
     for (int i = 0; i < DRAWS; i++) {
-      drawer.draw(new Seed(i)).forEach((key, value) -> values.add(key + " " + value));
+      generator.draw(new Seed(i)).forEach((key, value) -> values.add(key + " " + value));
     }
     assertThat(values)
         .contains("keys 1", "keys 12", "readers 0", "readers 90", "heartbeat 20ms")
@@ -79,7 +79,7 @@ class ScenarioGeneratorTest {
   }
 
   @Test
-  void whatTheSystemsFileSaysOfRunsHolds(@TempDir Path directory) throws Exception {
+  void runDefaultsOfTheSystemFileRestrictTheHunt(@TempDir Path directory) throws Exception {
     Scenario alone = drawnFor(directory, "{nodes: 1, faults: none}").getFirst();
     assertThat(alone.cluster().nodes()).isEqualTo(1);
     assertThat(alone.faults().kinds()).isEmpty();
@@ -108,11 +108,12 @@ class ScenarioGeneratorTest {
         file,
         "name: store\nprogram: '{java}'\narguments: [Store]\npeers: java\nrun: " + run + "\n");
     GivenOptions given = GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, file.toString()));
-    ScenarioGenerator drawer = ScenarioGenerator.of(given);
+    ScenarioGenerator generator = ScenarioGenerator.of(given);
     List<Scenario> scenarios = new ArrayList<>();
     for (int i = 0; i < DRAWS; i++) {
       scenarios.add(
-          Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawer.draw(new Seed(i))))));
+          Scenario.resolve(
+              given.overlaidWith(GivenOptions.ofOptions(generator.draw(new Seed(i))))));
     }
     return scenarios;
   }
@@ -125,7 +126,7 @@ class ScenarioGeneratorTest {
   }
 
   @Test
-  void severalPeopleChangeMembersWhereThatIsPossible() throws Exception {
+  void concurrentReconfigurationIsChosenWhereItIsPossible() throws Exception {
     assertThat(runs(Map.of(), SimulatorFaultOptions.WITH, "operators"))
         .isBetween(DRAWS / 6, DRAWS / 3);
     assertThat(
@@ -133,55 +134,71 @@ class ScenarioGeneratorTest {
         .isZero();
   }
 
-  private static int runsThatReplaceMembers(Map<ScenarioKey<?>, String> said) throws Exception {
-    return runs(said, FaultSettings.FAULTS, "member");
+  private static int runsThatReplaceMembers(Map<ScenarioKey<?>, String> fixed) throws Exception {
+    return runs(fixed, FaultSettings.FAULTS, "member");
   }
 
-  private static int runs(Map<ScenarioKey<?>, String> said, ScenarioKey<?> key, String word)
+  private static int runs(Map<ScenarioKey<?>, String> fixed, ScenarioKey<?> key, String word)
       throws Exception {
-    ScenarioGenerator drawer = ScenarioGenerator.of(GivenOptions.ofOptions(said));
+    ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.ofOptions(fixed));
     int runs = 0;
     for (int i = 0; i < DRAWS; i++) {
-      if (drawer.draw(new Seed(i)).getOrDefault(key, "").contains(word)) {
+      if (generator.draw(new Seed(i)).getOrDefault(key, "").contains(word)) {
         runs++;
       }
     }
     return runs;
   }
 
-  /** A leader that stands still for longer than a lease lasts is what breaks them. */
   @Test
-  void halfOfTheRunsOfAReleasedSystemWithLeasesAreAboutThem() throws Exception {
+  void runsOfALinuxProgramAreSpreadOverFaultsAndWorkloads() throws Exception {
     GivenOptions given = GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, "etcd"));
-    Scenario scenario = Scenario.resolve(given);
     assumeTrue(
-        RunSetup.hasSimulator(scenario, Simulator::runsPrograms), "etcd cannot be simulated");
-    ScenarioGenerator drawer = ScenarioGenerator.of(given);
-    int runs = 0;
-    for (int i = 0; i < DRAWS; i++) {
-      Map<ScenarioKey<?>, String> drawn = drawer.draw(new Seed(i));
-      if (drawn.getOrDefault(FaultSettings.FAULTS, "").contains("disk:stall-leader")) {
-        runs++;
-        assertThat(drawn.get(option("workload"))).isIn("discovery", "election", "lock");
+        RunSetup.hasSimulator(Scenario.resolve(given), Simulator::runsPrograms),
+        "etcd cannot be simulated");
+    ScenarioGenerator generator = ScenarioGenerator.of(given);
+    Map<String, Integer> runs = new HashMap<>();
+    for (int i = 0; i < 2 * DRAWS; i++) {
+      Map<ScenarioKey<?>, String> drawn = generator.draw(new Seed(i));
+      RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
+      runs.merge(drawn.get(option("workload")), 1, Integer::sum);
+      for (String fault : drawn.getOrDefault(FaultSettings.FAULTS, "").split(",", -1)) {
+        runs.merge(fault, 1, Integer::sum);
+        if (fault.equals("disk:stall-leader")) {
+          assertThat(drawn.get(option("workload"))).isIn("discovery", "election", "lock");
+        }
       }
     }
-    assertThat(runs).isBetween(DRAWS / 4, DRAWS * 3 / 4);
+    assertThat(runs).containsKeys("disk:lost-writes", "reset", "slow", "partition", "pause");
+    assertThat(runs.get("disk:stall-leader")).isBetween(1, DRAWS / 4);
+    assertThat(runs.get("watch")).isGreaterThan(DRAWS / 2);
   }
 
-  /** Locks are nobody's who sleeps for longer than they last. */
+  /** The published detection rates and the seeds in the manual depend on these runs. */
   @Test
-  void clientsOnlyLoseTheirLocksByTheSystemsFault() throws Exception {
-    ScenarioGenerator drawer =
+  void runsOfTheBundledServerDoNotChange() {
+    ScenarioGenerator generator = ScenarioGenerator.of(GivenOptions.NONE);
+    StringBuilder runs = new StringBuilder();
+    for (int i = 0; i < 1_000; i++) {
+      runs.append(generator.draw(new Seed(i)));
+    }
+    assertThat(runs.toString().hashCode()).isEqualTo(1068729800);
+  }
+
+  /** A client that stalls beyond its lease would violate the guarantee by itself. */
+  @Test
+  void lockHoldersNeverStall() throws Exception {
+    ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("workload"), "lock")));
-    assertThat(drawer.draw(new Seed(1))).containsEntry(option("sleepers"), "0");
+    assertThat(generator.draw(new Seed(1))).containsEntry(option("sleepers"), "0");
   }
 
   @Test
-  void onlyWorkloadsAreDrawnThatUseWhatWasSaid() throws Exception {
-    ScenarioGenerator drawer =
+  void onlyWorkloadsThatUseTheGivenOptionsAreChosen() throws Exception {
+    ScenarioGenerator generator =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(option("readers"), "10")));
     for (int i = 0; i < DRAWS; i++) {
-      assertThat(drawer.draw(new Seed(i)).getOrDefault(option("workload"), "register"))
+      assertThat(generator.draw(new Seed(i)).getOrDefault(option("workload"), "register"))
           .isEqualTo("register");
     }
   }
@@ -191,7 +208,7 @@ class ScenarioGeneratorTest {
   }
 
   @Test
-  void whatWasSaidLeavesTheRestAsItWas() throws Exception {
+  void givingOneOptionDoesNotChangeTheOthers() throws Exception {
     Map<ScenarioKey<?>, String> free = ScenarioGenerator.of(GivenOptions.NONE).draw(new Seed(1));
     Map<ScenarioKey<?>, String> bound =
         ScenarioGenerator.of(GivenOptions.ofOptions(Map.of(LoadSettings.RATE, "7")))

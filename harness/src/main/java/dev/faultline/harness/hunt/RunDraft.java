@@ -1,0 +1,116 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.Workloads;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * The options of one run while {@linkplain Strategy strategies} choose them. A strategy may set any
+ * option: those that the user gave, or that the run does not use, are dropped afterwards.
+ */
+final class RunDraft {
+
+  private final SearchSpace space;
+  private final Seed seed;
+  private final SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
+  private final Set<ScenarioKey<?>> pinned = new HashSet<>();
+  private final List<String> addedFaults = new ArrayList<>();
+  private final Map<String, RandomGenerator> streams = new HashMap<>();
+
+  /** The number of heartbeats per election timeout. */
+  int heartbeats;
+
+  /** The number of keys in use at a time, if there are enough clients. */
+  int keys;
+
+  /** Whether the run lasts for minutes, and so must have few restarts. */
+  boolean isLong;
+
+  RunDraft(SearchSpace space, Seed seed) {
+    this.space = space;
+    this.seed = seed;
+  }
+
+  SearchSpace space() {
+    return space;
+  }
+
+  /** Returns this run's random stream called {@code name}. */
+  RandomGenerator random(String name) {
+    return streams.computeIfAbsent(name, unused -> seed.fork(name).random());
+  }
+
+  /** Sets an option, unless it is {@linkplain #pin pinned}. */
+  void set(ScenarioKey<?> key, String value) {
+    if (!pinned.contains(key)) {
+      options.put(key, value);
+    }
+  }
+
+  /** Sets an option to one of {@code values}. Repeating a value makes it more likely. */
+  void choose(ScenarioKey<?> key, RandomGenerator random, String... values) {
+    set(key, one(List.of(values), random));
+  }
+
+  /** Sets an option to a value that later strategies cannot change. */
+  void pin(ScenarioKey<?> key, String value) {
+    set(key, value);
+    pinned.add(key);
+  }
+
+  /** Sets the workload to one of {@code names} that the hunt may use, if there is any. */
+  void chooseWorkload(RandomGenerator random, List<String> names) {
+    List<String> usable = names.stream().filter(space.workloads()::containsKey).toList();
+    if (!usable.isEmpty()) {
+      set(Workloads.WORKLOAD, one(usable, random));
+    }
+  }
+
+  /**
+   * Adds a fault, unless the user has chosen the faults. Unlike the value of {@code --faults}, it
+   * is not checked against the faults that the system allows: see {@link SearchSpace#supports}.
+   */
+  void addFault(String fault) {
+    addedFaults.add(fault);
+  }
+
+  /** Returns the value that an option has so far. A value from the user takes precedence. */
+  Optional<String> get(ScenarioKey<?> key) {
+    return space.given().text(key).or(() -> Optional.ofNullable(options.get(key)));
+  }
+
+  boolean hasOneNode() {
+    return get(ClusterSettings.NODES).orElse("").equals("1");
+  }
+
+  /** Returns whether strategies decide on the faults, because the user has not. */
+  boolean choosesFaults() {
+    return space.given().text(FaultSettings.FAULTS).isEmpty()
+        && space.given().text(FaultSettings.PLAN).isEmpty();
+  }
+
+  SequencedMap<ScenarioKey<?>, String> options() {
+    return new LinkedHashMap<>(options);
+  }
+
+  List<String> addedFaults() {
+    return Collections.unmodifiableList(addedFaults);
+  }
+
+  static <T> T one(List<T> values, RandomGenerator random) {
+    return values.get(random.nextInt(values.size()));
+  }
+}

@@ -1,0 +1,206 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.WorkloadCatalog;
+import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.nemeses.fault.FaultSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The workloads, faults and settings that a hunt of one system may choose from.
+ *
+ * @param given the options common to all runs, from the user or the system file
+ * @param faults the faults that the system should tolerate: the option text for each kind
+ * @param diskFaults the disk faults that it should tolerate in addition
+ * @param tunings the tuning arguments of an in-process server; empty for other systems
+ * @param isLinuxProgram whether the nodes run in the simulator for Linux programs
+ * @param workloads the usable workloads: the option names of each, by workload name
+ */
+record SearchSpace(
+    GivenOptions given,
+    Map<String, String> faults,
+    List<String> diskFaults,
+    List<String> tunings,
+    boolean isLinuxProgram,
+    boolean changesMembers,
+    Map<String, Set<String>> workloads) {
+
+  static final List<String> FAULTS =
+      List.of("partition", "kill", "pause", "slow", "lossy", "reset", "disconnect");
+
+  static final String MEMBER = "member";
+  static final String LEADER_DISK_STALL = "disk:stall-leader";
+  static final String POWER_CUT = "disk:lost-writes";
+
+  /**
+   * Network faults, which are available in simulation even for a system whose processes connect
+   * directly.
+   */
+  private static final List<String> NETWORK_FAULTS =
+      List.of("partition", "slow", "lossy", "reset", "disconnect");
+
+  /** The node count from which a system is assumed to support larger clusters too. */
+  private static final int REPLICATED = 3;
+
+  /** Finds out what is possible for runs that have the options {@code asked} in common. */
+  static SearchSpace of(GivenOptions asked) {
+    Scenario scenario = Scenario.resolve(asked);
+    GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
+    Map<String, String> faults = faults(scenario, ofSystem);
+    ofSystem =
+        faults.isEmpty()
+            ? ofSystem.with(FaultSettings.FAULTS, "none")
+            : ofSystem.without(FaultSettings.FAULTS); // Each run gets a random subset.
+    if (scenario.cluster().nodes() >= REPLICATED) {
+      ofSystem = ofSystem.without(ClusterSettings.NODES);
+    }
+    GivenOptions given = ofSystem.overlaidWith(asked);
+    boolean isLinuxProgram =
+        RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR);
+    return new SearchSpace(
+        given,
+        faults,
+        isLinuxProgram && !faults.isEmpty() ? diskFaults(asked, scenario, faults) : List.of(),
+        RunSetup.isSimulatedInProcess(scenario)
+            ? RunSetup.askSimulator(scenario, Simulator::variants)
+            : List.of(),
+        isLinuxProgram,
+        isPossible(asked, FaultSettings.FAULTS, MEMBER),
+        workloads(asked, scenario, given));
+  }
+
+  /**
+   * Returns the fault kinds that runs of the system may use: all, unless its system file lists
+   * some. A store without persistence or replication would otherwise appear to be broken.
+   */
+  private static Map<String, String> faults(Scenario scenario, GivenOptions ofSystem) {
+    Map<String, String> faults = new LinkedHashMap<>();
+    if (!ofSystem.options().containsKey(FaultSettings.FAULTS)) {
+      FAULTS.forEach(kind -> faults.put(kind, kind));
+      return faults;
+    }
+    for (FaultSpec fault : scenario.faults().kinds()) {
+      faults.merge(fault.kind().word(), fault.toString(), (one, other) -> one + "," + other);
+    }
+    if (!faults.isEmpty()
+        && RunSetup.ask(scenario, system -> system.peerRouting() == PeerRouting.DIRECT)) {
+      NETWORK_FAULTS.forEach(kind -> faults.putIfAbsent(kind, kind));
+    }
+    return faults;
+  }
+
+  /**
+   * Allows power cuts for a system that tolerates crashes of any nodes, unless the user has turned
+   * the simulator's own power failures off.
+   */
+  private static List<String> diskFaults(
+      GivenOptions asked, Scenario scenario, Map<String, String> faults) {
+    boolean mayLosePower =
+        "kill".equals(faults.get("kill"))
+            && !scenario.world().spared().contains(SimulatorFault.FLICKER);
+    return Stream.of(LEADER_DISK_STALL, POWER_CUT)
+        .filter(fault -> mayLosePower || !fault.equals(POWER_CUT))
+        .filter(fault -> isPossible(asked, FaultSettings.FAULTS, fault))
+        .toList();
+  }
+
+  private static Map<String, Set<String>> workloads(
+      GivenOptions asked, Scenario scenario, GivenOptions given) {
+    Map<String, Set<String>> workloads = new TreeMap<>();
+    if (given.text(Workloads.WORKLOAD).isEmpty()) {
+      for (String workload : new TreeSet<>(CommonOptions.ALL_WORKLOADS)) {
+        if (isPossible(asked, Workloads.WORKLOAD, workload)) {
+          Scenario with = Scenario.resolve(simulated(asked).with(Workloads.WORKLOAD, workload));
+          workloads.put(workload, WorkloadCatalog.optionsOf(with));
+        }
+      }
+    }
+    workloads.put(scenario.workload(), WorkloadCatalog.optionsOf(scenario));
+    return workloads;
+  }
+
+  /**
+   * Returns whether runs are possible in which {@code key} has {@code value}. This prepares a run,
+   * so call it once per hunt.
+   */
+  boolean supports(ScenarioKey<?> key, String value) {
+    return isPossible(given, key, value);
+  }
+
+  private static boolean isPossible(GivenOptions given, ScenarioKey<?> key, String value) {
+    List<ScenarioKey<?>> specified =
+        Scenario.keys().stream().filter(each -> given.text(each).isPresent()).toList();
+    try {
+      Scenario with = Scenario.resolve(simulated(given).with(key, value));
+      if (!with.unused(specified).isEmpty()) {
+        return false;
+      }
+      RunSetup.of(with).close();
+      return true;
+    } catch (UserError unused) {
+      return false;
+    }
+  }
+
+  private static GivenOptions simulated(GivenOptions options) {
+    return options.with(ClusterSettings.CLUSTER, "simulated");
+  }
+
+  /** Returns whether the system is an in-process server that declares tunings, like ours. */
+  boolean isBundledServer() {
+    return !tunings.isEmpty();
+  }
+
+  /** Returns whether the system should tolerate every variant of the fault {@code kind}. */
+  boolean allows(String kind) {
+    return kind.equals(faults.get(kind));
+  }
+
+  /**
+   * Returns the allowed faults among {@code drawn}, or all allowed faults if that leaves none. If
+   * the system file lists variants of a kind, they replace the one that was drawn.
+   */
+  String allowedAmong(String drawn) {
+    String left =
+        Stream.of(drawn.split(","))
+            .map(this::allowed)
+            .filter(fault -> !fault.isEmpty())
+            .distinct()
+            .collect(Collectors.joining(","));
+    return left.isEmpty() ? String.join(",", faults.values()) : left;
+  }
+
+  private String allowed(String fault) {
+    String kind = fault.split(":", 2)[0];
+    return diskFaults.contains(fault) || allows(kind) ? fault : faults.getOrDefault(kind, "");
+  }
+
+  /** Returns this space without what {@code other} lacks, so that both get the same runs. */
+  SearchSpace inCommonWith(SearchSpace other) {
+    return new SearchSpace(
+        given,
+        faults,
+        diskFaults.stream().filter(other.diskFaults::contains).toList(),
+        tunings,
+        isLinuxProgram && other.isLinuxProgram,
+        changesMembers && other.changesMembers,
+        workloads);
+  }
+}

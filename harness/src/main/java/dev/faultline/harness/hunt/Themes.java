@@ -1,0 +1,162 @@
+package dev.faultline.harness.hunt;
+
+import static dev.faultline.harness.hunt.SearchSpace.LEADER_DISK_STALL;
+import static dev.faultline.harness.hunt.SearchSpace.POWER_CUT;
+
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.LoadSettings;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Gives each run of a Linux program a <em>theme</em>: faults, timings and a load that together
+ * provoke one class of bugs. Choosing each option independently would rarely give such a
+ * combination, and these runs take seconds each.
+ */
+final class Themes implements Strategy {
+
+  /**
+   * A class of runs.
+   *
+   * @param weight its frequency, relative to the other themes that apply
+   */
+  private record Theme(
+      int weight, Predicate<RunDraft> applies, BiConsumer<RunDraft, RandomGenerator> configure) {}
+
+  private static final List<Theme> THEMES =
+      List.of(
+          new Theme(4, run -> true, Themes::crashes),
+          new Theme(3, run -> run.space().diskFaults().contains(POWER_CUT), Themes::powerCuts),
+          new Theme(3, run -> isReplicated(run, "reset"), Themes::badLinks),
+          new Theme(2, run -> isReplicated(run, "pause"), Themes::staleLeaders),
+          new Theme(1, run -> isReplicated(run, "kill"), Themes::elections),
+          new Theme(1, Themes::hasLeases, Themes::leases));
+
+  /**
+   * The workloads, repeated according to their weight. Watches observe every change on every node,
+   * so they notice the most.
+   */
+  private static final List<String> WORKLOADS =
+      List.of(
+          "watch",
+          "watch",
+          "watch",
+          "watch",
+          "watch",
+          "watch",
+          "watch",
+          "register",
+          "register",
+          "register",
+          "append",
+          "requests",
+          "requests",
+          "discovery",
+          "lock",
+          "election",
+          "queue");
+
+  /** The workloads whose clients rely on leases. */
+  private static final List<String> LEASE_WORKLOADS = List.of("discovery", "election", "lock");
+
+  @Override
+  public void apply(RunDraft run) {
+    RandomGenerator random = run.random("theme");
+    run.choose(ClusterSettings.NODES, random, "3", "3", "3", "5");
+    run.chooseWorkload(random, WORKLOADS);
+    run.choose(LoadSettings.RATE, random, "100", "200");
+    run.choose(LoadSettings.DURATION, random, "8s", "10s");
+    run.choose(ClusterSettings.ELECTION, random, "500ms", "500ms", "1s");
+    run.heartbeats = RunDraft.one(List.of(5, 10), random);
+    List<Theme> weighted = new ArrayList<>();
+    THEMES.stream()
+        .filter(theme -> theme.applies().test(run))
+        .forEach(theme -> weighted.addAll(Collections.nCopies(theme.weight(), theme)));
+    RunDraft.one(weighted, random).configure().accept(run, random);
+  }
+
+  private static boolean isReplicated(RunDraft run, String allowedFault) {
+    return !run.hasOneNode() && run.space().allows(allowedFault);
+  }
+
+  /** Nodes crash and stay down long enough to miss updates. */
+  private static void crashes(RunDraft run, RandomGenerator random) {
+    run.choose(FaultSettings.FAULTS, random, "kill", "kill", "kill,pause", "kill,partition");
+    run.choose(FaultSettings.EVERY, random, "1s", "2s");
+    run.choose(FaultSettings.FOR, random, "500ms", "1s");
+  }
+
+  /** Nodes lose the writes that they have not synced, which a killed process does not. */
+  private static void powerCuts(RunDraft run, RandomGenerator random) {
+    run.choose(FaultSettings.FAULTS, random, POWER_CUT, POWER_CUT, POWER_CUT + ",partition");
+    run.choose(FaultSettings.EVERY, random, "1s", "2s");
+    run.choose(FaultSettings.FOR, random, "200ms", "500ms");
+    run.set(CommonOptions.READERS, "0");
+    run.set(LoadSettings.RATE, "300"); // A power cut matters only while a write is in progress.
+  }
+
+  /** Messages are delayed, lost with their connection, and sent again. */
+  private static void badLinks(RunDraft run, RandomGenerator random) {
+    run.choose(
+        FaultSettings.FAULTS,
+        random,
+        "reset,slow",
+        "reset,partition",
+        "slow,partition",
+        "lossy,partition",
+        "partition");
+    run.set(FaultSettings.EVERY, "2s");
+    run.choose(FaultSettings.FOR, random, "1s", "2s");
+  }
+
+  /** A node resumes after a pause, and then receives messages that were sent long ago. */
+  private static void staleLeaders(RunDraft run, RandomGenerator random) {
+    run.chooseWorkload(random, List.of("register"));
+    run.choose(CommonOptions.READERS, random, "50", "90");
+    run.choose(FaultSettings.FAULTS, random, "pause,slow", "pause,partition", "pause,lossy");
+    run.set(FaultSettings.EVERY, "1s");
+    run.choose(FaultSettings.FOR, random, "700ms", "1s");
+    run.choose(LoadSettings.TIMEOUT, random, "1s", "10s");
+  }
+
+  /** Nodes restart so quickly that the election in which they voted is still in progress. */
+  private static void elections(RunDraft run, RandomGenerator random) {
+    run.set(ClusterSettings.ELECTION, "200ms");
+    run.choose(FaultSettings.FAULTS, random, "kill,slow:all", "kill,partition");
+    run.set(FaultSettings.EVERY, "500ms");
+    run.set(FaultSettings.FOR, "200ms");
+    run.set(LoadSettings.DURATION, "6s");
+    run.heartbeats = 5;
+  }
+
+  private static boolean hasLeases(RunDraft run) {
+    return !run.hasOneNode()
+        && run.space().diskFaults().contains(LEADER_DISK_STALL)
+        && LEASE_WORKLOADS.stream().anyMatch(run.space().workloads()::containsKey);
+  }
+
+  /**
+   * The leader stalls for longer than a lease lasts, another node takes over, and then the old
+   * leader continues.
+   */
+  private static void leases(RunDraft run, RandomGenerator random) {
+    run.chooseWorkload(random, LEASE_WORKLOADS);
+    run.set(ClusterSettings.NODES, "3");
+    run.set(LoadSettings.CONCURRENCY, "2n");
+    run.set(LoadSettings.RATE, "100");
+    run.set(LoadSettings.DURATION, "20s");
+    run.choose(
+        FaultSettings.FAULTS,
+        random,
+        LEADER_DISK_STALL,
+        LEADER_DISK_STALL,
+        LEADER_DISK_STALL + ",pause");
+    run.set(FaultSettings.EVERY, "8s");
+    run.set(FaultSettings.FOR, "5s");
+  }
+}
