@@ -31,6 +31,8 @@ class LinuxArchitectureTest {
           .definedBy(LINUX + ".task")
           .layer("fs")
           .definedBy(LINUX + ".fs")
+          .layer("stack")
+          .definedBy(LINUX + ".stack")
           .layer("trace")
           .definedBy(LINUX + ".trace")
           .layer("abi")
@@ -45,8 +47,10 @@ class LinuxArchitectureTest {
           .mayOnlyBeAccessedByLayers("machines", "syscalls", "net")
           .whereLayer("fs")
           .mayOnlyBeAccessedByLayers("machines", "syscalls", "net", "task")
+          .whereLayer("stack")
+          .mayOnlyBeAccessedByLayers("task")
           .whereLayer("trace")
-          .mayOnlyBeAccessedByLayers("machines", "syscalls", "net", "task", "fs");
+          .mayOnlyBeAccessedByLayers("machines", "syscalls", "net", "task", "fs", "stack");
 
   @ArchTest
   static final ArchRule INDEPENDENT_OF_THE_JAVA_SIMULATOR =

@@ -138,7 +138,7 @@ class ConformanceIT {
                 .formatted(endTenths));
   }
 
-  private static Path copy(Path folder, String name) throws IOException {
+  static Path copy(Path folder, String name) throws IOException {
     Path copy = folder.resolve(name);
     try (InputStream resource =
         Objects.requireNonNull(ConformanceIT.class.getResourceAsStream("/programs/" + name))) {
@@ -222,7 +222,7 @@ class ConformanceIT {
   }
 
   /** Runs a compiler, or skips the test if it is not installed. */
-  private static void build(ProcessBuilder compiler) throws InterruptedException {
+  static void build(ProcessBuilder compiler) throws InterruptedException {
     try {
       assertThat(compiler.inheritIO().start().waitFor()).isZero();
     } catch (IOException e) {

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,7 +84,30 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
     }
   }
 
+  /** Runs a program, and passes its node to {@code created} before it starts. */
+  static OneProgram run(
+      Path folder, Consumer<LinuxNode> created, NodeWatch watch, String... command)
+      throws IOException {
+    try {
+      return run(
+          folder, 1, watch, new Options(HostCheck.require(), List.of(), false), created, command);
+    } catch (EnvironmentException e) {
+      throw new IOException(e);
+    }
+  }
+
   static OneProgram run(Path folder, long seed, NodeWatch watch, Options options, String... command)
+      throws IOException {
+    return run(folder, seed, watch, options, _ -> {}, command);
+  }
+
+  private static OneProgram run(
+      Path folder,
+      long seed,
+      NodeWatch watch,
+      Options options,
+      Consumer<LinuxNode> created,
+      String... command)
       throws IOException {
     VirtualScheduler scheduler = new VirtualScheduler();
     Seed chance = new Seed(seed);
@@ -120,6 +144,7 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
               scheduler::nowNanos,
               log,
               code -> status[0] = code);
+      created.accept(node);
       world.onTracerThread(() -> {
         try {
           world

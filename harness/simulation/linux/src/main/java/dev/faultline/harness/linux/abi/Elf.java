@@ -13,6 +13,7 @@ public final class Elf {
   public static final int E_PHENTSIZE = 54;
   public static final int E_PHNUM = 56;
   public static final int E_SHNUM = 60;
+  public static final int E_SHSTRNDX = 62;
 
   // Member offsets of Elf64_Phdr.
   public static final int P_FLAGS = 4;
@@ -20,23 +21,32 @@ public final class Elf {
   public static final int P_VADDR = 16;
   public static final int P_FILESZ = 32;
 
-  // Segment type and flag.
+  // Segment types and flags.
   public static final int PT_LOAD = 1;
+  public static final int PT_GNU_EH_FRAME = 0x6474e550;
   public static final int PF_X = 1;
+  public static final int PF_W = 2;
 
   // Size and member offsets of Elf64_Shdr.
   public static final int SIZEOF_ELF64_SHDR = 64;
   public static final int SH_TYPE = 4;
+  public static final int SH_ADDR = 16;
   public static final int SH_OFFSET = 24;
   public static final int SH_SIZE = 32;
   public static final int SH_LINK = 40;
 
-  // Section type.
+  // Section types.
+  public static final int SHT_SYMTAB = 2;
   public static final int SHT_DYNSYM = 11;
 
   // Size and member offsets of Elf64_Sym.
   public static final int SIZEOF_ELF64_SYM = 24;
+  public static final int ST_INFO = 4;
   public static final int ST_VALUE = 8;
+  public static final int ST_SIZE = 16;
+
+  // Symbol type, in the low four bits of st_info.
+  public static final int STT_FUNC = 2;
 
   // Entry types of the auxiliary vector.
   public static final long AT_NULL = 0;

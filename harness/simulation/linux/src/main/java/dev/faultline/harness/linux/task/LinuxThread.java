@@ -12,6 +12,7 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.sites.StackFrame;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -106,6 +107,16 @@ public final class LinuxThread implements Call {
 
   LinuxWorld world() {
     return world;
+  }
+
+  /**
+   * Returns the thread's stack, innermost frame first, without affecting the run. Call it on the
+   * {@linkplain LinuxWorld#onTracerThread tracer thread}, where every simulated thread is stopped.
+   * Only Go's frames have source lines; {@link dev.faultline.harness.simulation.sites.SourceLines}
+   * adds the others. A write through the {@link GoIoFastPath} is over before its thread stops.
+   */
+  public List<StackFrame> stack() {
+    return world.stacks().of(this);
   }
 
   // Lifecycle and scheduling.

@@ -41,6 +41,7 @@ public final class LinuxWorld implements AutoCloseable {
   private final SyscallTable calls;
   private final ProcessLifecycle lifecycle;
   private final Futexes futexes;
+  private final ThreadStacks stacks = new ThreadStacks();
   private final List<LinuxThread> ready = new ArrayList<>();
   private boolean isTurnScheduled;
   private boolean isInTurns;
@@ -78,6 +79,10 @@ public final class LinuxWorld implements AutoCloseable {
 
   public Futexes futexes() {
     return futexes;
+  }
+
+  ThreadStacks stacks() {
+    return stacks;
   }
 
   BusyLoopWatchdog watchdog() {

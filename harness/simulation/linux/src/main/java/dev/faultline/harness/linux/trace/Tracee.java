@@ -250,6 +250,18 @@ public final class Tracee {
     ptraceOrThrow(PTRACE_SETREGS, kernelRegisters.address());
   }
 
+  /** Returns a copy of the cached registers. */
+  public long[] cachedRegisters() {
+    return registers.clone();
+  }
+
+  /** Reads the registers without caching them. The result is empty if the thread has exited. */
+  public long[] peekRegisters() {
+    return ptrace(PTRACE_GETREGS, kernelRegisters.address()) < 0
+        ? new long[0]
+        : kernelRegisters.toArray(JAVA_LONG);
+  }
+
   public long get(int register) {
     return registers[register];
   }

@@ -1,0 +1,68 @@
+package dev.faultline.harness.linux.stack;
+
+import dev.faultline.harness.simulation.sites.StackFrame;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** An executable or a shared library, and what has been looked up in its tables so far. */
+final class Binary {
+
+  private final ElfFile file;
+  private final Path path;
+  private final EhFrame ehFrame;
+  private final Map<Long, Location> locations = new HashMap<>();
+  private @Nullable ElfSymbols symbols;
+  private @Nullable GoTable goTable;
+
+  Binary(ElfFile file, Path path) {
+    this.file = file;
+    this.path = path;
+    this.ehFrame = new EhFrame(file);
+  }
+
+  /** Describes the code at a file offset, which a process has mapped at {@code mappedAt}. */
+  Location locate(long offset, long mappedAt, Memory memory) {
+    Location location = locations.get(offset);
+    if (location == null) {
+      long address = file.addressOf(offset);
+      try {
+        location = lookUp(address, mappedAt - address, memory);
+      } catch (IndexOutOfBoundsException | IllegalArgumentException _) { // A damaged table.
+        location = new Location(List.of(frame(unnamed(address), address)), UnwindRule.OUTERMOST);
+      }
+      locations.put(offset, location);
+    }
+    return location;
+  }
+
+  private Location lookUp(long address, long bias, Memory memory) {
+    if (goTable == null) {
+      goTable = GoTable.of(file, bias, memory);
+    }
+    GoTable.Entry go = goTable == null ? null : goTable.find(address, path.toString());
+    if (go != null) {
+      return new Location(go.frames(), go.rule());
+    }
+    if (symbols == null) {
+      symbols = new ElfSymbols(file);
+    }
+    EhFrame.Entry entry = ehFrame.find(address);
+    String name = symbols.function(address);
+    if (name == null) {
+      name = unnamed(entry == null ? address : entry.function());
+    }
+    return new Location(
+        List.of(frame(name, address)), entry == null ? UnwindRule.FRAME_POINTER : entry.rule());
+  }
+
+  private String unnamed(long address) {
+    return path.getFileName() + "+0x" + Long.toHexString(address);
+  }
+
+  private StackFrame frame(String function, long address) {
+    return new StackFrame(function, "", 0, path.toString(), address);
+  }
+}

@@ -1,0 +1,39 @@
+package dev.faultline.harness.linux.stack;
+
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static java.nio.ByteOrder.LITTLE_ENDIAN;
+
+import dev.faultline.harness.linux.trace.Tracee;
+import java.nio.ByteBuffer;
+
+/** Reads the memory of a stopped thread a page at a time, since its frames are adjacent. */
+final class Memory {
+
+  private final Tracee tracee;
+  private final ByteBuffer window = ByteBuffer.allocate(PAGE_SIZE).order(LITTLE_ENDIAN);
+  private long start;
+  private int length;
+
+  Memory(Tracee tracee) {
+    this.tracee = tracee;
+  }
+
+  /** Returns the 64-bit word at {@code address}, or 0 if that is not mapped. */
+  long word(long address) {
+    if (address <= 0) {
+      return 0;
+    }
+    if (address < start || address - start > length - Long.BYTES) {
+      start = address;
+      length = tracee.readSome(address, window.array());
+    }
+    return length < Long.BYTES ? 0 : window.getLong((int) (address - start));
+  }
+
+  /** Returns a copy of a range. The part that is not mapped reads as zeros. */
+  ByteBuffer copy(long address, int size) {
+    byte[] data = new byte[size];
+    tracee.readSome(address, data);
+    return ByteBuffer.wrap(data).order(LITTLE_ENDIAN);
+  }
+}

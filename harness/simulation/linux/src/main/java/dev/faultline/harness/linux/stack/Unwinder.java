@@ -1,0 +1,78 @@
+package dev.faultline.harness.linux.stack;
+
+import static dev.faultline.harness.linux.stack.Registers.RIP;
+import static dev.faultline.harness.linux.stack.Registers.RSP;
+
+import dev.faultline.harness.linux.trace.Tracee;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Takes the stacks of stopped threads. Each binary is mapped once and each address is looked up
+ * once, so a stack that was seen before costs a read of the thread's memory and a few hash lookups.
+ */
+public final class Unwinder {
+
+  /** Deeper stacks lose their outer frames. */
+  private static final int MAX_DEPTH = 128;
+
+  private final Map<Path, Optional<Binary>> binaries = new HashMap<>();
+  private final Map<List<Location>, List<StackFrame>> stacks = new HashMap<>();
+
+  /** Creates an unwinder with empty caches. It is not thread-safe. */
+  public Unwinder() {}
+
+  /**
+   * Returns a thread's stack, innermost frame first. Equal stacks are the same immutable list.
+   *
+   * @param words the thread's {@code struct user_regs_struct}
+   * @param isInCall whether its instruction pointer is just after a system call instruction
+   */
+  public List<StackFrame> unwind(
+      Tracee tracee, long[] words, boolean isInCall, AddressSpace space) {
+    long[] registers = Registers.fromPtrace(words);
+    Memory memory = new Memory(tracee);
+    List<Location> locations = new ArrayList<>();
+    // A return address may already belong to the next line or function, so look just before it.
+    for (boolean isAfterCall = isInCall; registers[RIP] != 0 && locations.size() < MAX_DEPTH; ) {
+      long pc = registers[RIP];
+      long sp = registers[RSP];
+      Location location =
+          space.locate(isAfterCall ? pc - 1 : pc, tracee.tid(), memory, this::binary);
+      if (location == null) {
+        break;
+      }
+      locations.add(location);
+      try {
+        location.rule.unwind(registers, memory);
+      } catch (IndexOutOfBoundsException _) {
+        break; // The rule is malformed.
+      }
+      if (registers[RIP] == pc && registers[RSP] == sp) {
+        break;
+      }
+      isAfterCall = !location.rule.isSignalFrame();
+    }
+    return stacks.computeIfAbsent(
+        locations, all -> all.stream().flatMap(each -> each.frames.stream()).toList());
+  }
+
+  private @Nullable Binary binary(Path path) {
+    return binaries.computeIfAbsent(path, Unwinder::open).orElse(null);
+  }
+
+  private static Optional<Binary> open(Path path) {
+    try {
+      return Optional.of(new Binary(new ElfFile(path), path));
+    } catch (IOException | IndexOutOfBoundsException _) {
+      return Optional.empty();
+    }
+  }
+}

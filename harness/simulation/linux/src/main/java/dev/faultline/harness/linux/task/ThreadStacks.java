@@ -1,0 +1,35 @@
+package dev.faultline.harness.linux.task;
+
+import dev.faultline.harness.linux.stack.AddressSpace;
+import dev.faultline.harness.linux.stack.Unwinder;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.WeakHashMap;
+
+/** Takes the stacks of the threads of one {@link LinuxWorld}, on its tracer thread. */
+final class ThreadStacks {
+
+  private final Unwinder unwinder = new Unwinder();
+
+  /** The address spaces of each incarnation of a node, by their numbers. */
+  private final Map<LinuxNode, Map<Integer, AddressSpace>> spaces = new WeakHashMap<>();
+
+  /** See {@link LinuxThread#stack}. */
+  List<StackFrame> of(LinuxThread thread) {
+    // During a call, the kernel may hold the registers of an injected one.
+    long[] registers =
+        thread.isInCall() ? thread.tracee.cachedRegisters() : thread.tracee.peekRegisters();
+    if (registers.length == 0) {
+      return List.of();
+    }
+    LinuxNode node = thread.process().node();
+    AddressSpace space =
+        spaces
+            .computeIfAbsent(node, _ -> new HashMap<>())
+            .computeIfAbsent(
+                thread.process().addressSpace(), _ -> new AddressSpace(node.view()::onHost));
+    return unwinder.unwind(thread.tracee, registers, thread.isInCall(), space);
+  }
+}
