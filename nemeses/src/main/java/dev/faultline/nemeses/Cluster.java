@@ -19,6 +19,11 @@ public interface Cluster {
   /** Returns the names of all nodes, in a fixed order. */
   List<String> nodes();
 
+  /** Returns the roles of the nodes. By default, all nodes are alike. */
+  default Roles roles() {
+    return Roles.single(nodes());
+  }
+
   /** Returns the capabilities of this cluster. */
   Set<Capability> capabilities();
 

@@ -10,6 +10,7 @@ import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.OfferedFault;
 import dev.faultline.nemeses.fault.Reach;
@@ -96,13 +97,13 @@ public final class ClusterFaults implements CustomFaults {
 
   /** Returns the faults that such a cluster of {@code system} supports, including custom faults. */
   public static SupportedFaults supported(
-      int nodes,
+      Roles roles,
       Platform platform,
       Set<Capability> capabilities,
       SystemUnderTest system,
       List<FaultProvider> providers) {
     return new SupportedFaults(
-        nodes,
+        roles,
         capabilities,
         providers.stream().map(provider -> offer(provider, platform, system)).toList());
   }
@@ -131,7 +132,7 @@ public final class ClusterFaults implements CustomFaults {
     if (of.offer().reach() != Reach.CLUSTER) {
       nodes.forEach(node -> wanted.put(node, List.of(node)));
     } else if (!nodes.isEmpty()) {
-      wanted.put(EVERYWHERE, cluster.nodes());
+      wanted.put(EVERYWHERE, cluster.nodes().stream().filter(nodes::contains).toList());
     }
     List<CompletableFuture<String>> acts = new ArrayList<>();
     for (String name : List.copyOf(of.places().keySet())) {

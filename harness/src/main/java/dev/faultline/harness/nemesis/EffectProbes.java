@@ -132,7 +132,7 @@ final class EffectProbes {
       }
       case Symptom.Absence unused -> {
         silence(visibility, probes);
-        if (runner.nodesReportStatus() && leavesTimeFor(patience)) {
+        if (fault.targets().stream().allMatch(runner::reportsStatus) && leavesTimeFor(patience)) {
           ofTargets(
               probes,
               visibility::showsAbsence,

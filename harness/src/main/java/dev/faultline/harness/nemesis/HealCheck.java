@@ -69,7 +69,7 @@ final class HealCheck {
               () -> cluster.condition(node).thenApply(NodeCondition.RUNNING::equals),
               visibility -> exited.contains(node) || !visibility.runs(node)));
     }
-    for (String node : new TreeSet<>(runner.nodesReportStatus() ? cables : Set.of())) {
+    for (String node : new TreeSet<>(cables).stream().filter(runner::reportsStatus).toList()) {
       subjects.add(
           new Subject(
               node + " does not say how it stands",

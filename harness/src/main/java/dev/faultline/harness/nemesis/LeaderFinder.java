@@ -4,6 +4,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,10 +16,15 @@ import org.jspecify.annotations.Nullable;
  */
 record LeaderFinder(PlanRunner runner) {
 
+  /** Finds the leader of the nodes that get clients. */
   void find(Consumer<@Nullable NodeStatus> then) {
+    find(runner.roles.clientNodes(), then);
+  }
+
+  void find(List<String> among, Consumer<@Nullable NodeStatus> then) {
     Cluster cluster = runner.cluster;
-    Poll poll = new Poll(cluster.nodes().size(), then);
-    for (String node : cluster.nodes()) {
+    Poll poll = new Poll(among.size(), then);
+    for (String node : among) {
       runner.call(
           () -> cluster.status(node),
           PlanRunner.ANSWERED_WITHIN,

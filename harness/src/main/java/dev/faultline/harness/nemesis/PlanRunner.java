@@ -8,7 +8,7 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
-import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -53,6 +54,7 @@ public final class PlanRunner {
   // Shared by all steps.
   final Scheduler loop;
   final Cluster cluster;
+  final Roles roles;
   final CustomFaults customFaults;
   final FaultLog log;
   final LeaderFinder leaders;
@@ -81,6 +83,7 @@ public final class PlanRunner {
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActs = List.of();
   private boolean stopped;
+  private Consumer<String> onRestart = node -> {};
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
   /** Creates a runner for a plan that has only built-in faults. */
@@ -96,9 +99,9 @@ public final class PlanRunner {
    */
   public PlanRunner(
       Scheduler loop, Cluster cluster, CustomFaults customFaults, FaultPlan plan, FaultLog log) {
+    this.roles = cluster.roles();
     plan.check(
-        cluster.nodes(),
-        new SupportedFaults(cluster.nodes().size(), cluster.capabilities(), customFaults.offers()));
+        cluster.nodes(), new SupportedFaults(roles, cluster.capabilities(), customFaults.offers()));
     this.loop = loop;
     this.cluster = cluster;
     this.customFaults = customFaults;
@@ -112,6 +115,11 @@ public final class PlanRunner {
   /** Makes every node that a fault crashes restart without its data. Call before {@link #begin}. */
   public void wipeOnRestart() {
     wipesOnRestart = true;
+  }
+
+  /** Sets the listener that is called on the loop with each node that has been restarted. */
+  public void onRestart(Consumer<String> listener) {
+    onRestart = listener;
   }
 
   /**
@@ -205,9 +213,7 @@ public final class PlanRunner {
    * then need no port that answers probes.
    */
   private List<Link> linksThatCanBreak() {
-    return cluster.capabilities().contains(Capability.CUT)
-        ? Fault.allLinks(cluster.nodes())
-        : List.of();
+    return cluster.capabilities().contains(Capability.CUT) ? roles.links() : List.of();
   }
 
   private void checkEverything(List<String> errors) {
@@ -268,11 +274,14 @@ public final class PlanRunner {
 
   void restarted(String node) {
     unheard.add(node);
+    onRestart.accept(node);
     observed(new Trigger.NodeRestarted(node));
   }
 
-  boolean nodesReportStatus() {
-    return cluster.capabilities().contains(Capability.LEADER);
+  boolean reportsStatus(String node) {
+    return roles.clientNodes().contains(node)
+        ? cluster.capabilities().contains(Capability.LEADER)
+        : roles.of(node).reportsLeader();
   }
 
   /** Calls the cluster with a deadline, and passes the outcome to {@code answer} on the loop. */

@@ -4,6 +4,7 @@ import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.OfferedFault;
 import dev.faultline.nemeses.fault.Reach;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -80,18 +81,20 @@ final class TargetLookup {
   }
 
   private void findLeader(long deadlineNanos) {
-    runner.leaders.find(leader -> {
-      if (cancelled) {
-        return;
-      }
-      if (leader != null) {
-        lookAtTargets(leader);
-      } else if (runner.loop.nowNanos() < deadlineNanos) {
-        runner.loop.after(PlanRunner.LOOK_EVERY.toNanos(), () -> findLeader(deadlineNanos));
-      } else {
-        missed.accept(List.of(), "no leader was found");
-      }
-    });
+    runner.leaders.find(
+        FaultScope.of(step.fault().spec(), runner.roles).leaderCandidates(),
+        leader -> {
+          if (cancelled) {
+            return;
+          }
+          if (leader != null) {
+            lookAtTargets(leader);
+          } else if (runner.loop.nowNanos() < deadlineNanos) {
+            runner.loop.after(PlanRunner.LOOK_EVERY.toNanos(), () -> findLeader(deadlineNanos));
+          } else {
+            missed.accept(List.of(), "no leader was found");
+          }
+        });
   }
 
   /**
@@ -108,7 +111,7 @@ final class TargetLookup {
             : Optional.empty();
     ActiveFault fault =
         step.fault()
-            .resolve(step.id(), runner.cluster.nodes(), leader == null ? null : leader.node())
+            .resolve(step.id(), runner.roles, leader == null ? null : leader.node())
             .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leading = leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
     // A fault on a node needs that node to be running; a cluster-wide fault finds a running node

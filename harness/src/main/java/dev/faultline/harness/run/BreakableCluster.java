@@ -4,6 +4,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.CapabilityTable.Requirement;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.FailingDisks;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.Platform;
@@ -18,6 +19,7 @@ import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -101,8 +103,7 @@ record BreakableCluster(
     if (platform() == Platform.SSH && !wantsSlowLinks()) {
       capabilities.removeAll(List.of(Capability.SLOW, Capability.BANDWIDTH));
     }
-    return ClusterFaults.supported(
-        scenario.cluster().nodes(), platform(), capabilities, system, faults);
+    return ClusterFaults.supported(roles(links), platform(), capabilities, system, faults);
   }
 
   private boolean wantsSlowLinks() {
@@ -137,6 +138,7 @@ record BreakableCluster(
   /** Returns the link backends that this cluster can use, in order of preference. */
   List<LinkBackend> possibleLinks() {
     ClusterSettings cluster = scenario.cluster();
+    StagedStart.validate(system, cluster);
     if (cluster.kind() == ClusterKind.DOCKER && system.image(cluster.options()).isEmpty()) {
       throw new UserError(
           "cluster",
@@ -158,14 +160,22 @@ record BreakableCluster(
           "cluster", system.name() + " runs only in simulation; use --cluster simulated");
     }
     return cluster.kind().backends().stream()
-        .filter(links ->
-            links != LinkBackend.PROXIES
-                || switch (system.peerRouting()) {
-                  case ADDRESSES, SOCKS -> true;
-                  case JAVA, NAMES -> cluster.kind() == ClusterKind.PROCESS;
-                  case DIRECT -> false;
-                })
+        .filter(links -> links != LinkBackend.PROXIES || canUseProxies())
         .toList();
+  }
+
+  /** Containers with roles use the packet filter, which sees every connection. */
+  private boolean canUseProxies() {
+    ClusterKind kind = scenario.cluster().kind();
+    Roles roles = roles(LinkBackend.PROXIES);
+    return roles.named().isEmpty()
+        ? ClusterLayout.canProxyPeers(system, kind)
+        : kind == ClusterKind.PROCESS && !roles.links().isEmpty();
+  }
+
+  private Roles roles(LinkBackend links) {
+    ClusterSettings cluster = scenario.cluster();
+    return ClusterLayout.rolesOf(system, cluster.nodeNames(), cluster.kind(), links);
   }
 
   /**

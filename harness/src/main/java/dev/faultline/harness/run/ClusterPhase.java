@@ -92,6 +92,7 @@ record ClusterPhase(
     return new ClusterStart(
             environment,
             new Events(),
+            request.startStages(),
             request.scenario().startTimeout(),
             interruptions.interrupted())
         .start();

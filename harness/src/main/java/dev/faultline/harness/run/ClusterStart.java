@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
+import dev.faultline.harness.system.StartStage;
 import dev.faultline.nemeses.Capability;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,8 +16,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Starts a cluster and waits until it is ready, or determines why it failed to start. A cluster is
@@ -27,17 +26,19 @@ import org.jspecify.annotations.Nullable;
  * <p>A port that was free when it was chosen may be in use by the time a node binds it. In that
  * case the whole cluster is discarded and started again with other ports.
  *
+ * @param stages the order in which roles start and are set up; empty to start all nodes at once
  * @param readyWithin the timeout for the election of a leader, and again for the health checks
  * @param interrupted completes exceptionally when the user interrupts the run
  */
 record ClusterStart(
     RunEnvironment environment,
     ClusterEvents events,
+    List<StartStage> stages,
     Duration readyWithin,
     CompletableFuture<?> interrupted) {
 
   private static final int TRIES = 4;
-  private static final Duration HEALTH_WITHIN = Duration.ofSeconds(2);
+
   private static final int LOG_LINES_SHOWN = 12;
 
   /**
@@ -103,12 +104,16 @@ record ClusterStart(
       ManagedCluster cluster, StartEvents starting) {
     Scheduler scheduler = environment.scheduler();
     ClusterWatch watch = new ClusterWatch(scheduler, cluster);
-    CompletionStage<?> ready =
-        TimedCall.within(scheduler, overWithin(), "starting the nodes", cluster::startAll)
-            .thenCompose(unused -> ready(cluster, watch));
+    StagedStart staged = new StagedStart(scheduler, cluster, watch, readyWithin);
+    CompletionStage<?> started =
+        stages.isEmpty()
+            ? TimedCall.within(scheduler, overWithin(), "starting the nodes", cluster::startAll)
+            : staged.run(stages);
+    CompletionStage<?> ready = started.thenCompose(unused -> ready(cluster, watch));
     CompletableFuture<?> first =
         CompletableFuture.anyOf(ready.toCompletableFuture(), starting.end, interrupted);
-    return TimedCall.within(scheduler, overWithin(), "the start", () -> first)
+    return TimedCall.within(
+            scheduler, overWithin().plus(staged.longest(stages)), "the start", () -> first)
         .handle((unused, failure) -> {
           watch.abandon("the start is over");
           return switch (starting.end.state()) {
@@ -130,25 +135,28 @@ record ClusterStart(
   CompletionStage<?> ready(ManagedCluster cluster, ClusterWatch watch) {
     CompletionStage<?> leaderSeen =
         cluster.capabilities().contains(Capability.LEADER)
-            ? watch.until(watch::look, readyWithin, view -> view.missing(1, cluster.nodes()))
+            ? watch.until(
+                watch::look, readyWithin, view -> view.missing(1, cluster.roles().clientNodes()))
             : CompletableFuture.completedFuture(null);
-    return leaderSeen.thenCompose(unused ->
-        watch.until(
-            () -> watch.ask(cluster.nodes(), HEALTH_WITHIN, "health of ", cluster::checkHealth),
-            readyWithin,
-            answers ->
-                answers.entrySet().stream()
-                    .filter(answer -> answer.getValue().isCompletedExceptionally())
-                    .map(answer -> answer.getKey() + " is not healthy: " + why(answer.getValue()))
-                    .collect(Collectors.joining("; "))));
-  }
-
-  private static @Nullable String why(CompletableFuture<?> failed) {
-    return Throwables.getRootCause(failed.exceptionNow()).getMessage();
+    return leaderSeen
+        .thenCompose(unused ->
+            watch.until(
+                () -> watch.unhealthy(cluster.nodes(), failure -> true),
+                readyWithin,
+                unmet -> unmet))
+        .thenCompose(unused -> watch.untilReady(cluster.roles().supporting(), readyWithin));
   }
 
   private Obstacle notReady(ManagedCluster cluster, Throwable failure) {
     Throwable cause = Throwables.getRootCause(failure);
+    if (cause instanceof StagedStart.StageException stage) {
+      return new Obstacle(
+          String.valueOf(stage.getMessage()),
+          logged(stage.nodes)
+              + environment.hint()
+              + (stage.isTimeout ? " If the role needs more time, raise --start-timeout." : ""),
+          false);
+    }
     return cause instanceof TimeoutException
         ? new Obstacle(
             "the cluster was not ready after %s s: %s"

@@ -1,12 +1,14 @@
 package dev.faultline.harness.run;
 
+import com.google.common.base.Throwables;
 import com.google.common.collect.Maps;
+import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
-import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +24,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,25 +44,32 @@ final class ClusterWatch {
   /** Systems without terms report 0 or 1 for every leader; see {@link NodeStatus#of}. */
   private static final long MAX_PLACEHOLDER_TERM = 1;
 
+  private static final Duration HEALTH_WITHIN = Duration.ofSeconds(2);
   private static final Duration POLL_EVERY = Duration.ofMillis(200);
   private static final Duration ANSWER_WITHIN = Duration.ofMillis(1_500);
 
   private final Scheduler scheduler;
-  private final Cluster cluster;
+  private final ManagedCluster cluster;
+  private final List<String> clientNodes;
   private final Map<String, NodeStatus> leading = new HashMap<>();
   private Optional<NodeStatus> leader = Optional.empty();
   private boolean watching;
   private boolean lacksTerms;
   private @Nullable String abandoned;
 
-  ClusterWatch(Scheduler scheduler, Cluster cluster) {
+  ClusterWatch(Scheduler scheduler, ManagedCluster cluster) {
     this.scheduler = scheduler;
     this.cluster = cluster;
+    this.clientNodes = cluster.roles().clientNodes();
   }
 
-  /** Queries the status of every node once. Completes when each has responded or timed out. */
+  /** Queries the status of every client node. Completes when each has responded or timed out. */
   CompletionStage<ClusterView> look() {
-    return ask(cluster.nodes(), ANSWER_WITHIN, "status of ", cluster::status)
+    return look(clientNodes);
+  }
+
+  private CompletionStage<ClusterView> look(List<String> nodes) {
+    return ask(nodes, ANSWER_WITHIN, "status of ", cluster::status)
         .thenApply(answers ->
             new ClusterView(
                 answers.values().stream()
@@ -132,6 +143,53 @@ final class ClusterWatch {
           satisfied.completeExceptionally(defect);
           return null;
         });
+  }
+
+  /**
+   * Runs the health check of {@code nodes} once, and describes the failures for which {@code
+   * counts} is true. Completes with an empty string if there are none.
+   */
+  CompletionStage<String> unhealthy(List<String> nodes, Predicate<Throwable> counts) {
+
+    return ask(nodes, HEALTH_WITHIN, "health of ", cluster::checkHealth)
+        .thenApply(answers ->
+            answers.entrySet().stream()
+                .filter(answer -> answer.getValue().isCompletedExceptionally())
+                .filter(answer -> counts.test(answer.getValue().exceptionNow()))
+                .map(answer ->
+                    answer.getKey()
+                        + " is not healthy: "
+                        + Throwables.getRootCause(answer.getValue().exceptionNow()).getMessage())
+                .collect(Collectors.joining("; ")));
+  }
+
+  /**
+   * Completes when all nodes of {@code roles} are healthy, and those of each role that reports its
+   * leader follow the same one. Fails like {@link #until}.
+   */
+  CompletionStage<?> untilReady(List<Role> roles, Duration patience) {
+    return until(() -> unready(roles), patience, unmet -> unmet);
+  }
+
+  private CompletionStage<String> unready(List<Role> roles) {
+    CompletionStage<String> unmet = CompletableFuture.completedFuture("");
+    for (Role role : roles) {
+      CompletionStage<String> ofRole =
+          unhealthy(role.nodes(), failure -> true)
+              .thenCompose(unhealthy ->
+                  unhealthy.isEmpty() && role.reportsLeader()
+                      ? look(role.nodes())
+                          .thenApply(view -> view.missing(1, role.nodes()))
+                          .thenApply(missing ->
+                              missing.isEmpty() ? "" : "in " + role.name() + ", " + missing)
+                      : CompletableFuture.completedFuture(unhealthy));
+      unmet = unmet.thenCombine(ofRole, (first, next) -> first.isEmpty() ? next : first);
+    }
+    return unmet;
+  }
+
+  boolean isAbandoned() {
+    return abandoned != null;
   }
 
   /** Cancels every pending {@link #until} after its next poll. */

@@ -22,6 +22,7 @@ import dev.faultline.harness.system.file.SystemFile;
 import dev.faultline.harness.system.file.Systems;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -186,6 +187,19 @@ record LoadedSystem(
   }
 
   private void checkServices(ClusterSettings cluster) {
+    Roles roles = system.roles(cluster.nodeNames());
+    if (!(system instanceof ComposedSystem) && !roles.named().isEmpty()) {
+      if (!roles.nodes().equals(cluster.services())) {
+        throw new UserError(
+            "services",
+            "the roles of %s have the nodes %s; remove --services, and choose the targets of faults as in --faults kill:%s"
+                .formatted(
+                    system.name(),
+                    String.join(", ", roles.nodes()),
+                    roles.all().getFirst().name()));
+      }
+      return;
+    }
     List<String> known =
         system instanceof ComposedSystem composed
             ? List.copyOf(composed.services().keySet())

@@ -191,7 +191,7 @@ final class LocalEnvironment implements RunEnvironment {
       commands =
           new CommandFolder(
               folder.get(),
-              CommandFiles.addresses(cluster.clientEndpoints()),
+              CommandFiles.addresses(cluster.endpointsForClients()),
               directory.logs(),
               ledger);
       places.add(commands);

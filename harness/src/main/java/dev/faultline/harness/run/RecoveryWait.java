@@ -35,7 +35,10 @@ import java.util.stream.Stream;
  * connection.
  *
  * <p>If nodes report no status at all, as many of them as {@linkplain ServiceBaseline before the
- * faults} must accept a write, serve a read, and respond. Confined to the scheduler's thread.
+ * faults} must accept a write, serve a read, and respond.
+ *
+ * <p>All this applies to the nodes that get clients. Any other role must first be as ready as it
+ * was at the start. Confined to the scheduler's thread.
  */
 final class RecoveryWait {
 
@@ -48,6 +51,10 @@ final class RecoveryWait {
   private static final Operation READ = new Operation.Read(KEY);
 
   private final Cluster cluster;
+
+  /** The nodes that get clients. */
+  private final List<String> nodes;
+
   private final ClientFactory clients;
   private final ClusterWatch watch;
   private final Duration answerWithin;
@@ -87,10 +94,11 @@ final class RecoveryWait {
       Optional<Operation> fallback) {
     this.fallback = fallback.orElse(READ);
     this.cluster = cluster;
+    this.nodes = cluster.roles().clientNodes();
     this.clients = clients;
     this.watch = watch;
     this.answerWithin = answerWithin;
-    this.baseline = new ServiceBaseline(cluster.nodes().size());
+    this.baseline = new ServiceBaseline(nodes.size());
   }
 
   /** Probes every node before any fault. Completes when all have responded or timed out. */
@@ -99,10 +107,10 @@ final class RecoveryWait {
       return CompletableFuture.completedFuture(null);
     }
     if (usesHealthChecks()) { // Every node has passed its health check during startup.
-      baseline.observe(cluster.nodes(), ServiceLevel.READS);
+      baseline.observe(nodes, ServiceLevel.READS);
     }
     Operation probe = nextProbe();
-    return probe(cluster.nodes(), probe)
+    return probe(nodes, probe)
         .thenAccept(answers -> {
           ServiceLevel level = ServiceLevel.requiredBy(probe);
           probeWorksOn.addAll(nodesWith(level, answers));
@@ -145,9 +153,15 @@ final class RecoveryWait {
    */
   CompletionStage<?> await(long nowNanos, Duration patience) {
     healedNanos = nowNanos;
-    return reportsStatus()
-        ? untilCaughtUp(patience)
-        : watch.until(this::probeAllNodes, patience, this::shortfall);
+    return watch
+        .untilReady(cluster.roles().supporting(), patience)
+        .thenCompose(unused -> {
+          CompletionStage<?> recovered =
+              reportsStatus()
+                  ? untilCaughtUp(patience)
+                  : watch.until(this::probeAllNodes, patience, this::shortfall);
+          return recovered;
+        });
   }
 
   /** Returns why the last failed check is inconclusive, or empty if it is conclusive. */
@@ -170,7 +184,7 @@ final class RecoveryWait {
               patience,
               view -> {
                 doubt = view.defect().map(defect -> "the status query threw " + defect);
-                return view.missing(target, cluster.nodes());
+                return view.missing(target, nodes);
               });
         })
         .thenCompose(view ->
@@ -188,16 +202,14 @@ final class RecoveryWait {
     return watch
         .look()
         .thenCompose(view ->
-            probe(
-                view.leader().map(NodeStatus::node).map(List::of).orElse(cluster.nodes()),
-                nextProbe()));
+            probe(view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe()));
   }
 
   /** Attempts a write on every node. If enough accept it, attempts a read on the others. */
   private CompletionStage<Map<String, Answer>> probeAllNodes() {
     Map<String, ServiceLevel> seenByClients = new LinkedHashMap<>(sinceHealing);
     Operation probe = nextProbe();
-    return probe(cluster.nodes(), probe)
+    return probe(nodes, probe)
         .thenCompose(first -> {
           Map<String, Answer> answers = new LinkedHashMap<>(first);
           // A probe that never worked on a node proves nothing. The workload's operations do.

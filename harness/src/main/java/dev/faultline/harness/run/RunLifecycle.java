@@ -3,6 +3,7 @@ package dev.faultline.harness.run;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.interpreter.Recorder;
@@ -74,6 +75,7 @@ final class RunLifecycle {
   private final ClientLoad load;
   private final FaultReporter faults;
   private final PlanRunner nemesis;
+  private final RestartSetup setup;
 
   /** The test commands that replace the clients; null if the run uses clients. */
   private final @Nullable CommandLoad commands;
@@ -90,7 +92,7 @@ final class RunLifecycle {
   RunLifecycle(
       RunRequest request,
       Scheduler scheduler,
-      Cluster cluster,
+      ManagedCluster cluster,
       CustomFaults customFaults,
       ClientFactory clients,
       ClientFactory patientClients,
@@ -124,7 +126,7 @@ final class RunLifecycle {
     this.load =
         new ClientLoad(
             request,
-            cluster.nodes(),
+            cluster.roles().clientNodes(),
             scheduler,
             clients,
             patientClients,
@@ -136,6 +138,8 @@ final class RunLifecycle {
                 }
                 : recovery::observe);
     this.nemesis = new PlanRunner(scheduler, cluster, customFaults, request.plan(), faults);
+    this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, watch));
+    nemesis.onRestart(setup::restarted);
     if (request.scenario().faults().wipeOnRestart()) {
       nemesis.wipeOnRestart();
     }
@@ -177,6 +181,7 @@ final class RunLifecycle {
     return CompletableFuture.completedFuture(null)
         .thenComposeAsync(unused -> mainPhase(), scheduler::post)
         .thenCompose(unused -> heal())
+        .thenCompose(unused -> finishSetup())
         .thenCompose(unused -> recover())
         .thenCompose(unused -> endLoad())
         .thenCompose(unused -> finalPhase())
@@ -211,6 +216,7 @@ final class RunLifecycle {
   void powerFailed(List<String> nodes) {
     if (!over) {
       recorder.record(NemesisEvents.powerFailed(scheduler.nowNanos(), nodes));
+      nodes.forEach(setup::restarted);
     }
   }
 
@@ -311,6 +317,13 @@ final class RunLifecycle {
         });
   }
 
+  /** A failed setup step is an error of the test, not of the system, so it stops the run. */
+  private CompletionStage<?> finishSetup() {
+    return stopped || !exited.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : setup.finish().thenAccept(failure -> failure.ifPresent(this::stopNow));
+  }
+
   private CompletionStage<?> recover() {
     if (stopped || !exited.isEmpty()) {
       return CompletableFuture.completedFuture(null);
@@ -380,6 +393,7 @@ final class RunLifecycle {
       recorder.record(NemesisEvents.phase(scheduler.nowNanos(), "end"));
     } // A stopped run did not wait for recovery, and its history must not suggest that it did.
     over = true;
+    watch.abandon("the run is over");
     environment.ends();
     return load.close();
   }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.Scheduler;
@@ -9,6 +10,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.fault.SupportedFaults;
@@ -59,6 +61,13 @@ public record RunRequest(
   /** Returns whether the run simulates unmodified programs. */
   public boolean simulatesPrograms() {
     return simulator.filter(Simulator::runsPrograms).isPresent();
+  }
+
+  /** Returns the stages of the cluster's start. An existing cluster is never set up. */
+  List<StartStage> startStages() {
+    return scenario.cluster().kind() == ClusterKind.EXISTING
+        ? List.of()
+        : system.startStages(scenario.cluster().nodeNames());
   }
 
   private BreakableCluster breakable() {

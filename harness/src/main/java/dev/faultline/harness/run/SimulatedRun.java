@@ -265,11 +265,14 @@ public record SimulatedRun(
       return settings.with(options.added()).without(options.spared());
     }
 
-    /** Returns the directories of the system file and of the test commands. */
+    /** Returns the directories of the system files and of the test commands. */
     private static List<Path> inputs(Scenario scenario) {
-      Optional<Path> file = scenario.system().file();
+      Stream<Path> files =
+          Stream.concat(
+              scenario.system().file().stream(),
+              scenario.system().roles().stream().flatMap(roles -> roles.includedFiles().stream()));
       return Stream.concat(
-              file.map(each -> each.toAbsolutePath().resolveSibling("")).stream(),
+              files.map(each -> each.toAbsolutePath().resolveSibling("")).distinct(),
               scenario.load().commands().stream())
           .toList();
     }
@@ -301,7 +304,8 @@ public record SimulatedRun(
       Optional<Path> folder = scenario.load().commands();
       if (folder.isPresent()) {
         CommandFiles files =
-            new CommandFiles(folder.get(), CommandFiles.addresses(created.clientEndpoints()), logs);
+            new CommandFiles(
+                folder.get(), CommandFiles.addresses(created.endpointsForClients()), logs);
         commands = Optional.of(files);
         places = List.of(created.commands(files));
       }

@@ -13,16 +13,21 @@ import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.simulation.programs.PatchedJvm.OtherProgramException;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramKind;
+import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Chooses the simulator for a system. A {@link SimulatedSystem} runs in process. For any other,
  * {@code --simulated-as} takes precedence over the system's preference. Without either, the nodes
- * run as Java programs if their command allows it, and otherwise as Linux programs.
+ * run as Java programs if their command allows it, and otherwise as Linux programs. This is decided
+ * for each role.
  */
 final class SimulatorChoice {
 
@@ -57,25 +62,48 @@ final class SimulatorChoice {
   private static Simulator ofPrograms(
       SystemUnderTest system, SystemOptions options, boolean hasCustomFaults, PatchedJvm jvm)
       throws EnvironmentException {
-    Launch launch = system.process(FirstStart.nowhere(system, List.of("n1")), options);
-    Optional<ProgramKind> requested = options.simulatedAs().or(system::simulatedAs);
+    Roles roles = system.roles(List.of("n1"));
+    List<String> javaNodes = new ArrayList<>();
+    Optional<Simulator> forJava = Optional.empty();
     String whyNotJava = "";
-    if (requested.orElse(ProgramKind.JAVA) == ProgramKind.JAVA) {
-      try {
-        return jvm.simulator(system, options, launch);
-      } catch (OtherProgramException e) {
-        if (requested.isPresent()) {
-          throw e;
+    for (Role role : roles.all()) {
+      String node = role.nodes().getFirst();
+      Launch launch = system.process(FirstStart.nowhere(system, roles.nodes(), node), options);
+      Optional<ProgramKind> requested =
+          options.simulatedAs().or(system.systemOf(node)::simulatedAs);
+      if (requested.orElse(ProgramKind.JAVA) == ProgramKind.JAVA) {
+        try {
+          forJava = Optional.of(jvm.simulator(system, options, launch));
+          javaNodes.addAll(role.nodes());
+          continue;
+        } catch (OtherProgramException e) {
+          if (requested.isPresent()) {
+            throw e;
+          }
+          whyNotJava = role.name().isEmpty() ? e.what() + "; " : "";
         }
-        whyNotJava = e.what() + "; ";
       }
+      NodePrograms.require(whyNotJava).check(launch);
     }
-    NodePrograms.require(whyNotJava).check(launch);
+    if (javaNodes.size() == roles.nodes().size()) {
+      return forJava.orElseThrow();
+    }
     // Custom faults block, so they need threads. A hunt may draw those that the system defines.
     boolean needsThreads =
-        !EventLoopClientHost.supports(system) || hasCustomFaults || !system.faults().isEmpty();
+        !javaNodes.isEmpty()
+            || !EventLoopClientHost.supports(system)
+            || hasCustomFaults
+            || !system.faults().isEmpty()
+            || system.startStages(roles.nodes()).stream()
+                .flatMap(stage -> stage.setup().stream())
+                .anyMatch(step -> step.action() instanceof SetupStep.Request);
     ClientHost.Provider clients = needsThreads ? jvm.clientThreads() : EventLoopClientHost.PROVIDER;
-    return new LinuxSimulator(system, options, clients, whyNotJava + "nodes run as Linux programs");
+    String remark =
+        javaNodes.isEmpty()
+            ? whyNotJava + "nodes run as Linux programs"
+            : "in Faultline's JVM: %s; the other nodes run as Linux programs"
+                .formatted(String.join(", ", javaNodes));
+    return new LinuxSimulator(system, options, clients, javaNodes, remark);
   }
 
   private static UserError refusal(SystemUnderTest system, String why) {

@@ -8,6 +8,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.PlanRunner;
@@ -60,6 +61,7 @@ public final class StandingCluster implements AutoCloseable {
   private final CompletableFuture<NodeExit> firstExit = new CompletableFuture<>();
   private final FaultReporter log;
   private final CustomFaults own;
+  private final RestartSetup setup;
   private final FaultGenerator drawer;
   private PlanRunner nemesis;
   private int strikes;
@@ -72,7 +74,11 @@ public final class StandingCluster implements AutoCloseable {
     this.environment = new LocalEnvironment(request, directory, new Interruptions());
     this.start =
         new ClusterStart(
-            environment, new Exits(), request.scenario().startTimeout(), new CompletableFuture<>());
+            environment,
+            new Exits(),
+            request.startStages(),
+            request.scenario().startTimeout(),
+            new CompletableFuture<>());
     try {
       this.cluster = environment.await(onLoop(start::start));
     } catch (EnvironmentException | IOException | RuntimeException e) {
@@ -91,7 +97,11 @@ public final class StandingCluster implements AutoCloseable {
         new FaultGenerator(
             request.scenario().seed().fork("strikes").random(),
             cluster.nodes(),
-            new SupportedFaults(cluster.nodes().size(), cluster.capabilities(), own.offers()));
+            new SupportedFaults(cluster.roles(), cluster.capabilities(), own.offers()));
+    Scheduler scheduler = environment.scheduler();
+    this.setup =
+        new RestartSetup(
+            request, new SetupRunner(scheduler, cluster, new ClusterWatch(scheduler, cluster)));
     this.nemesis = nemesis();
   }
 
@@ -140,7 +150,9 @@ public final class StandingCluster implements AutoCloseable {
   }
 
   private PlanRunner nemesis() {
-    return new PlanRunner(environment.scheduler(), cluster, own, FaultPlan.EMPTY, log);
+    PlanRunner runner = new PlanRunner(environment.scheduler(), cluster, own, FaultPlan.EMPTY, log);
+    runner.onRestart(setup::restarted);
+    return runner;
   }
 
   public List<String> nodes() {
@@ -192,7 +204,12 @@ public final class StandingCluster implements AutoCloseable {
   public synchronized List<String> heal() {
     List<String> troubles = result(nemesis.healAll());
     nemesis = nemesis(); // A runner injects no more faults after it has healed everything.
-    return troubles.isEmpty() ? result(onLoop(this::missing)) : troubles;
+    if (!troubles.isEmpty()) {
+      return troubles;
+    }
+    return result(onLoop(setup::finish))
+        .map(List::of)
+        .orElseGet(() -> result(onLoop(this::missing)));
   }
 
   /**

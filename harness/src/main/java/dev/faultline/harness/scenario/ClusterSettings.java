@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  *     requested faults
  * @param hosts the SSH hosts
  * @param endpoints the client addresses of an existing cluster's nodes
- * @param services the node names, if the nodes are services of a Compose file
+ * @param services the node names, if the nodes are services of a Compose file or have roles
  */
 public record ClusterSettings(
     String system,
@@ -152,7 +152,9 @@ public record ClusterSettings(
           .unusedWhere(scenario ->
               Scenario.reason(
                   !scenario.cluster().services().isEmpty(),
-                  "the nodes are the services of the compose file"));
+                  scenario.system() instanceof SystemChoice.Composed
+                      ? "the nodes are the services of the compose file"
+                      : "each role in the system file has its own 'count'"));
 
   public static final ScenarioKey<Boolean> TLS =
       ScenarioKey.onOff(

@@ -5,7 +5,9 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.harness.system.file.Systems;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import java.nio.file.Path;
@@ -95,6 +97,10 @@ public record FaultSettings(
         specs.stream().filter(spec -> spec.kind() instanceof CustomFault).findFirst();
     if (custom.isPresent() && !mayBringFaults(all)) {
       new SupportedFaults(1, Set.of()).require(custom.get());
+    }
+    if (specs.stream().anyMatch(spec -> !spec.target().isEmpty()) && !mayBringFaults(all)) {
+      Roles nodes = Roles.single(ClusterSettings.nodeNames(ClusterSettings.NODES.read(all)));
+      specs.forEach(spec -> FaultScope.of(spec, nodes));
     }
     return specs;
   }

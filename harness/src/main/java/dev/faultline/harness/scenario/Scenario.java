@@ -6,6 +6,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.file.RoleLayout;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.Option;
 import java.text.Normalizer;
@@ -182,7 +183,28 @@ public record Scenario(
         && given.text(ClusterSettings.SERVICES).isEmpty()) {
       return read(withServices(given, compose.nodes(UNINSPECTED)), system, Optional.of(given));
     }
-    return read(given, system, Optional.empty());
+    Optional<RoleLayout> roles = system.roles();
+    return read(
+        roles.isPresent() ? withRoles(given, roles.get()) : given, system, Optional.empty());
+  }
+
+  /**
+   * Sets the nodes to those of the roles. A number of clients per node counts client nodes only.
+   */
+  private static GivenOptions withRoles(GivenOptions given, RoleLayout roles) {
+    GivenOptions named =
+        given.text(ClusterSettings.SERVICES).isEmpty() ? withServices(given, roles.nodes()) : given;
+    String clients = given.given(LoadSettings.CONCURRENCY).text();
+    if (!clients.matches("[1-9]\\d?n")) {
+      return named;
+    }
+    int perNode = Integer.parseInt(clients.substring(0, clients.length() - 1));
+    return named.with(LoadSettings.CONCURRENCY, "" + perNode * roles.clientNodes().size());
+  }
+
+  /** Returns the nodes that the workload's clients connect to. */
+  public List<String> clientNodes() {
+    return system.roles().map(RoleLayout::clientNodes).orElseGet(() -> cluster().nodeNames());
   }
 
   /**

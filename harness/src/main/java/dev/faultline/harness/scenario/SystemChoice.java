@@ -3,6 +3,7 @@ package dev.faultline.harness.scenario;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.system.file.BuiltInSystems;
+import dev.faultline.harness.system.file.RoleLayout;
 import dev.faultline.harness.system.file.SystemFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,6 +26,22 @@ public sealed interface SystemChoice {
       case BuiltIn builtIn -> Optional.of(builtIn.path());
       case UserFile file -> Optional.of(file.path());
     };
+  }
+
+  /**
+   * Returns the roles that the system's file declares. Empty if it has none or cannot be read,
+   * which is reported when a run loads it.
+   *
+   * @throws UserError if the roles are invalid
+   */
+  default Optional<RoleLayout> roles() {
+    try {
+      return this instanceof Composed || file().isEmpty()
+          ? Optional.empty()
+          : RoleLayout.read(file().get());
+    } catch (IOException unused) {
+      return Optional.empty();
+    }
   }
 
   /** A name to look up through {@link java.util.ServiceLoader}, such as {@code raft}. */

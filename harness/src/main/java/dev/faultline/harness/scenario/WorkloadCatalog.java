@@ -223,7 +223,7 @@ public record WorkloadCatalog(List<WorkloadFactory> all) {
       Workload workload = factory.constructor().apply(values(factory, scenario));
       var unused =
           workload.mainPhase(
-              scenario.cluster().nodeNames(),
+              scenario.clientNodes(),
               scenario.load().concurrency()); // Throws if the settings do not fit.
       return workload;
     } catch (IllegalArgumentException e) {

@@ -27,7 +27,7 @@ class ClusterStartTest {
   private final List<NodeExit> exitsLater = new ArrayList<>();
   private final CompletableFuture<Void> interrupted = new CompletableFuture<>();
   private final ClusterStart start =
-      new ClusterStart(environment, new Later(), Duration.ofMinutes(1), interrupted);
+      new ClusterStart(environment, new Later(), List.of(), Duration.ofMinutes(1), interrupted);
 
   /** How many of the first clusters lose a node as they start. */
   private int badStarts;

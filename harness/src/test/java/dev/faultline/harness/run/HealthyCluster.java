@@ -1,16 +1,19 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.nemeses.Capability;
-import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Three nodes, led by n1 unless a test says otherwise, that do at once what they are told; tests
  * switch off what they need.
  */
-class HealthyCluster implements Cluster {
+class HealthyCluster implements ManagedCluster {
 
   private final Map<String, NodeCondition> conditions = new HashMap<>();
   private Map<Link, LinkState> links = Map.of();
@@ -150,4 +153,32 @@ class HealthyCluster implements Cluster {
         ? CompletableFuture.completedFuture(1_000L)
         : CompletableFuture.failedFuture(new IOException("no answer over " + link));
   }
+
+  @Override
+  public Map<String, ClientEndpoint> clientEndpoints() {
+    return Map.of();
+  }
+
+  @Override
+  public CompletionStage<String> metrics(String node, Duration timeout) {
+    return CompletableFuture.completedFuture("");
+  }
+
+  @Override
+  public CompletionStage<Void> checkHealth(String node) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> version() {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  @Override
+  public CompletionStage<Void> startAll() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public void close() {}
 }

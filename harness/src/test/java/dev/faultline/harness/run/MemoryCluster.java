@@ -1,7 +1,6 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.nemeses.Link;
@@ -21,7 +20,7 @@ import java.util.random.RandomGenerator;
  * A cluster whose nodes are objects of the caller's thread. All of them serve the same registers,
  * and only while they run and reach a majority; an answer takes some milliseconds, drawn by chance.
  */
-final class MemoryCluster extends HealthyCluster implements ManagedCluster {
+final class MemoryCluster extends HealthyCluster {
 
   private static final long SLOWEST_HOP_NANOS = Duration.ofMillis(5).toNanos();
 
@@ -105,16 +104,6 @@ final class MemoryCluster extends HealthyCluster implements ManagedCluster {
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     nodes().forEach(node -> endpoints.put(node, new Endpoint(this, node)));
     return endpoints;
-  }
-
-  @Override
-  public CompletionStage<String> metrics(String node, Duration timeout) {
-    return CompletableFuture.completedFuture("");
-  }
-
-  @Override
-  public CompletionStage<Void> checkHealth(String node) {
-    return CompletableFuture.completedFuture(null);
   }
 
   @Override

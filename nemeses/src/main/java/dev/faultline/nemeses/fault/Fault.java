@@ -5,14 +5,14 @@ import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +26,16 @@ import org.jspecify.annotations.Nullable;
  * @param nodes the chosen nodes; their meaning depends on the variant
  * @param state the state of links that are degraded but not cut; for a slow disk, its latency is
  *     the fsync delay
+ * @param target the role, node or link within which the variant applies; empty for the whole
+ *     cluster
  */
 public record Fault(
-    FaultKind kind, Variant variant, List<String> nodes, LinkState state, ClockState clock) {
+    FaultKind kind,
+    Variant variant,
+    List<String> nodes,
+    LinkState state,
+    ClockState clock,
+    String target) {
 
   /**
    * Creates a fault and validates its parameters.
@@ -42,6 +49,12 @@ public record Fault(
         variant instanceof ClockShape shape ? FaultChecks.checked(shape, clock) : ClockState.RIGHT;
   }
 
+  /** Creates a fault that applies to the whole cluster. */
+  public Fault(
+      FaultKind kind, Variant variant, List<String> nodes, LinkState state, ClockState clock) {
+    this(kind, variant, nodes, state, clock, "");
+  }
+
   /** Creates a fault that has no severity parameters. */
   public Fault(FaultKind kind, Variant variant, List<String> nodes) {
     this(kind, variant, nodes, LinkState.HEALTHY, ClockState.RIGHT);
@@ -53,12 +66,17 @@ public record Fault(
 
   /** Returns this fault's kind and variant, as a user would request it. */
   public FaultSpec spec() {
-    return new FaultSpec(kind, variant);
+    return new FaultSpec(kind, Optional.of(variant), target);
   }
 
-  /** Returns the user-facing name, such as {@code partition:isolate-leader}. */
+  /**
+   * Returns the user-facing name, such as {@code partition:isolate-leader}. A target without a
+   * variant, as in {@code kill:db}, stands for all of its nodes.
+   */
   public String name() {
-    return spec().toString();
+    return variant == Variant.Target.ALL && !target.isEmpty()
+        ? kind.word() + ":" + target
+        : spec().toString();
   }
 
   /** Returns the state of the disks that this fault affects. */
@@ -94,7 +112,7 @@ public record Fault(
   public Symptom symptom() {
     return switch (kind) {
       case StandardFault.PARTITION -> {
-        LinkState link = ((PartitionShape) variant).state();
+        LinkState link = linkState();
         yield link.cut() ? new Symptom.Silence() : new Symptom.Delay(0, link.latency());
       }
       case StandardFault.KILL -> new Symptom.Condition(NodeCondition.DOWN);
@@ -132,25 +150,40 @@ public record Fault(
    * @throws IllegalArgumentException if the leader is needed and null
    */
   public ActiveFault resolve(String id, List<String> cluster, @Nullable String leader) {
-    List<String> targets = variant.choice().resolve(nodes, cluster, leader);
-    LinkState worse = variant instanceof PartitionShape shape ? shape.state() : state;
+    return resolve(id, Roles.single(cluster), leader);
+  }
+
+  /** Like {@link #resolve(String, List, String)}, for a cluster that may have several roles. */
+  public ActiveFault resolve(String id, Roles roles, @Nullable String leader) {
+    FaultScope scope = FaultScope.of(spec(), roles);
+    List<String> targets = variant.choice().resolve(nodes, scope.nodes(), leader);
     Map<Link, LinkState> links = new LinkedHashMap<>();
-    touches(cluster, targets).forEach(link -> links.put(link, worse));
+    touches(scope, targets).forEach(link -> links.put(link, linkState()));
     return new ActiveFault(id, this, targets, links, false);
   }
 
-  private Collection<Link> touches(List<String> cluster, List<String> targets) {
-    return variant instanceof PartitionShape shape
-        ? shape.touches(cluster, targets)
-        : kind.isNetworkFault()
-            ? allLinks(cluster).stream()
-                .filter(link -> targets.contains(link.from()) || targets.contains(link.to()))
-                .toList()
-            : List.of();
+  private LinkState linkState() {
+    if (variant instanceof PartitionShape shape) {
+      return shape.state();
+    }
+    return kind == StandardFault.PARTITION ? LinkState.CUT : state;
+  }
+
+  private List<Link> touches(FaultScope scope, List<String> targets) {
+    if (variant instanceof PartitionShape shape) {
+      return shape.touches(scope.nodes(), targets).stream()
+          .filter(scope.roles()::canAffect)
+          .toList();
+    }
+    if (kind == StandardFault.PARTITION) {
+      return scope.boundaryOf(targets);
+    }
+    return kind.isNetworkFault() ? scope.linksOf(targets) : List.of();
   }
 
   /**
-   * Checks that this fault is valid for a cluster with the given nodes.
+   * Checks that this fault is valid for the given nodes: those of its target, or else those of the
+   * cluster.
    *
    * @throws dev.faultline.nemeses.PlanException if a node does not exist, or if too few or too many
    *     are named
@@ -161,15 +194,7 @@ public record Fault(
 
   /** Returns every link between two nodes of {@code cluster}, in a fixed order. */
   public static List<Link> allLinks(List<String> cluster) {
-    List<Link> links = new ArrayList<>();
-    for (String from : cluster) {
-      for (String to : cluster) {
-        if (!from.equals(to)) {
-          links.add(new Link(from, to));
-        }
-      }
-    }
-    return links;
+    return Roles.single(cluster).links();
   }
 
   /** The observable effect by which the harness verifies a fault when it probes the cluster. */

@@ -120,11 +120,12 @@ final class FaultChecks {
    */
   static void check(Fault fault, List<String> cluster) {
     int n = cluster.size();
-    if (fault.kind().isNetworkFault() && n < 2) {
+    boolean isWhole = fault.target().isEmpty(); // A target's links may lead to other nodes.
+    if (fault.kind().isNetworkFault() && n < 2 && isWhole) {
       throw new PlanException(
           fault.name() + " is a network fault and needs at least two nodes", "Use more nodes.");
     }
-    if (fault.kind() == StandardFault.MEMBER || fault.kind() == StandardFault.PARTITION) {
+    if (fault.kind() == StandardFault.MEMBER || fault.variant() instanceof PartitionShape) {
       requireNodes(fault, fault.kind().minNodes(fault.variant()), n, "or remove this fault.");
     } else if (fault.variant() == Target.MINORITY) {
       requireNodes(fault, 3, n, "or " + new FaultSpec(fault.kind(), Target.ONE) + ".");
@@ -155,8 +156,12 @@ final class FaultChecks {
     for (String node : fault.nodes()) {
       if (!cluster.contains(node)) {
         throw new PlanException(
-            "%s names node '%s', which the cluster does not have%s"
-                .formatted(fault.name(), node, NearestName.hint(node, cluster)),
+            "%s names node '%s', which %s does not have%s"
+                .formatted(
+                    fault.name(),
+                    node,
+                    fault.target().isEmpty() ? "the cluster" : "'" + fault.target() + "'",
+                    NearestName.hint(node, cluster)),
             "The nodes are " + String.join(", ", cluster) + ".");
       }
       if (!seen.add(node)) {

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * Generates random faults: it chooses the variant if none was specified, the nodes and the
- * severity. The same random numbers give the same fault.
+ * Generates random faults: it chooses the target and the variant unless they were specified, the
+ * nodes and the severity. The same random numbers give the same fault.
  */
 public final class FaultGenerator {
 
@@ -44,19 +44,29 @@ public final class FaultGenerator {
    */
   public Fault draw(FaultSpec spec) {
     supported.require(spec);
-    Variant variant = spec.variant().orElseGet(() -> pick(supported.variants(spec.kind())));
+    RoleFaults byRole = new RoleFaults(supported, supported.roles());
+    List<FaultScope> scopes = byRole.scopes(spec);
+    if (scopes.isEmpty()) {
+      Variant variant = spec.variant().orElseGet(() -> pick(supported.variants(spec.kind())));
+      return draw(spec.kind(), variant, "", nodes);
+    }
+    FaultScope scope = pick(scopes);
+    return draw(spec.kind(), pick(byRole.choices(spec, scope)), scope.name(), scope.nodes());
+  }
+
+  private Fault draw(FaultKind kind, Variant variant, String target, List<String> among) {
     // Choose the severity before the nodes. Changing this order would change the plans of existing
     // seeds.
-    LinkState state = state(spec.kind());
-    ClockState clock = spec.kind() == StandardFault.CLOCK ? clock() : ClockState.RIGHT;
-    int count = variant.choice().draw(nodes.size(), random);
-    List<String> pool = new ArrayList<>(nodes);
+    LinkState state = state(kind);
+    ClockState clock = kind == StandardFault.CLOCK ? clock() : ClockState.RIGHT;
+    int count = variant.choice().draw(among.size(), random);
+    List<String> pool = new ArrayList<>(among);
     List<String> drawn = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       drawn.add(pool.remove(random.nextInt(pool.size())));
     }
-    Fault fault = new Fault(spec.kind(), variant, drawn, state, clock);
-    fault.check(nodes);
+    Fault fault = new Fault(kind, variant, drawn, state, clock, target);
+    fault.check(among);
     return fault;
   }
 

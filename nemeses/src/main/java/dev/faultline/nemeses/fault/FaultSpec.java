@@ -7,27 +7,42 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * A requested kind of fault with an optional variant, such as {@code kill} or {@code kill:leader}.
- * Without a variant, the plan chooses one at random for each step.
+ * A requested kind of fault with an optional target and an optional variant, such as {@code kill},
+ * {@code kill:leader}, {@code kill:db} or {@code kill:db:leader}. Without a variant, the plan
+ * chooses one at random for each step.
  *
  * <p>This is the only place where fault names are parsed. A name that is not built in is treated as
- * a {@link CustomFault}. Whether that fault exists depends on the cluster; see {@link
- * SupportedFaults#require(FaultSpec)}.
+ * a {@link CustomFault}, and a word that is not a variant as a target. Whether they exist depends
+ * on the cluster; see {@link SupportedFaults#require(FaultSpec)}.
+ *
+ * @param target a role, a node or a link, as {@link FaultScope} describes; empty if there is none
  */
-public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
+public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target) {
 
   private static final int FEW = 12;
 
   public FaultSpec {
-    if (variant.isPresent() && !kind.variants().contains(variant.get())) {
+    if (variant.isPresent() && !variants(kind, target).contains(variant.get())) {
       throw new IllegalArgumentException(kind + " has no variant " + variant.get());
     }
   }
 
+  public FaultSpec(FaultKind kind, Optional<Variant> variant) {
+    this(kind, variant, "");
+  }
+
   public FaultSpec(FaultKind kind, Variant variant) {
     this(kind, Optional.of(variant));
+  }
+
+  /** A partition with a target may also cut off the target's nodes from the rest of the cluster. */
+  private static List<Variant> variants(FaultKind kind, String target) {
+    return kind == StandardFault.PARTITION && !target.isEmpty()
+        ? Stream.concat(kind.variants().stream(), Variant.Target.OF_LINKS.stream()).toList()
+        : kind.variants();
   }
 
   /** Returns the names of all built-in faults, both with and without a variant. */
@@ -58,27 +73,48 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant) {
     if (kind instanceof CustomFault && !CustomFault.isName(word)) {
       throw unknown(name, names());
     }
-    return colon < 0
-        ? new FaultSpec(kind, Optional.empty())
-        : new FaultSpec(kind, variant(kind, name, name.substring(colon + 1)));
+    if (colon < 0) {
+      return new FaultSpec(kind, Optional.empty());
+    }
+    String[] parts = name.substring(colon + 1).split(":", 2);
+    Optional<Variant> variant = variant(kind, "", parts[0]);
+    if (parts.length == 1 && variant.isPresent()) {
+      return new FaultSpec(kind, variant);
+    }
+    if (variant.isPresent() || parts[0].isEmpty()) {
+      throw unknownVariant(kind, name);
+    }
+    if (parts.length == 1) {
+      return new FaultSpec(kind, Optional.empty(), parts[0]);
+    }
+    return new FaultSpec(
+        kind,
+        Optional.of(
+            variant(kind, parts[0], parts[1])
+                .orElseThrow(() -> unknownVariant(kind, kind.word() + ":" + parts[1]))),
+        parts[0]);
   }
 
-  private static Variant variant(FaultKind kind, String name, String word) {
-    return kind.variants().stream()
+  private static Optional<Variant> variant(FaultKind kind, String target, String word) {
+    return variants(kind, target).stream()
         .filter(variant -> variant.word().equals(word))
-        .findFirst()
-        .orElseThrow(() ->
-            new PlanException(
-                "unknown variant of %s '%s'%s"
-                    .formatted(kind.word(), name, NearestName.hint(name, kind.variantNames())),
-                kind.variantNames().size() > FEW
-                    ? "See 'list faults'."
-                    : "Choose one of " + String.join(", ", kind.variantNames()) + "."));
+        .findFirst();
+  }
+
+  static PlanException unknownVariant(FaultKind kind, String name) {
+    return new PlanException(
+        "unknown variant of %s '%s'%s"
+            .formatted(kind.word(), name, NearestName.hint(name, kind.variantNames())),
+        kind.variantNames().size() > FEW
+            ? "See 'list faults'."
+            : "Choose one of " + String.join(", ", kind.variantNames()) + ".");
   }
 
   @Override
   public String toString() {
-    return variant.map(v -> kind.word() + ":" + v.word()).orElse(kind.word());
+    return kind.word()
+        + (target.isEmpty() ? "" : ":" + target)
+        + variant.map(chosen -> ":" + chosen.word()).orElse("");
   }
 
   /** Returns the error for an unknown fault {@code name}. */

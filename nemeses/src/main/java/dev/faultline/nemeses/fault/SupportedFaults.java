@@ -2,6 +2,7 @@ package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.Roles;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -17,12 +18,24 @@ import java.util.stream.Collectors;
  * @param nodes the number of nodes
  * @param capabilities the cluster's capabilities
  * @param custom the custom faults that its system and plugins provide
+ * @param roles the roles of its nodes. They may list no nodes, if no fault has a target
  */
-public record SupportedFaults(int nodes, Set<Capability> capabilities, List<OfferedFault> custom) {
+public record SupportedFaults(
+    int nodes, Set<Capability> capabilities, List<OfferedFault> custom, Roles roles) {
 
   public SupportedFaults {
     capabilities = Collections.unmodifiableSet(new TreeSet<>(capabilities));
     custom = List.copyOf(custom);
+  }
+
+  /** Describes a cluster with the given roles. */
+  public SupportedFaults(Roles roles, Set<Capability> capabilities, List<OfferedFault> custom) {
+    this(roles.nodes().size(), capabilities, custom, roles);
+  }
+
+  /** Describes a cluster for faults without a target. */
+  public SupportedFaults(int nodes, Set<Capability> capabilities, List<OfferedFault> custom) {
+    this(nodes, capabilities, custom, Roles.single(List.of()));
   }
 
   /** Describes a cluster without custom faults. */
@@ -56,6 +69,14 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
    * none is specified.
    */
   public boolean includes(FaultSpec spec) {
+    RoleFaults byRole = new RoleFaults(this, roles);
+    if (!spec.target().isEmpty()) {
+      return FaultScope.find(spec.target(), roles).stream()
+          .anyMatch(scope -> !byRole.choices(spec, scope).isEmpty());
+    }
+    if (!byRole.scopes(spec).isEmpty()) {
+      return true;
+    }
     List<Variant> possible = variants(spec.kind());
     return spec.variant().map(possible::contains).orElse(!possible.isEmpty());
   }
@@ -68,6 +89,9 @@ public record SupportedFaults(int nodes, Set<Capability> capabilities, List<Offe
    *     supported alternatives
    */
   public void require(FaultSpec spec) {
+    if (!new RoleFaults(this, roles).scopes(spec).isEmpty()) {
+      return;
+    }
     FaultKind kind = spec.kind();
     if (spec.variant().isPresent()) {
       require(spec, kind.needs(spec.variant().get(), nodes));

@@ -4,6 +4,8 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.FaultScope;
+import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import java.util.Collection;
@@ -85,8 +87,18 @@ public record FaultPlan(List<FaultStep> steps) {
 
   private static void checkStep(
       FaultStep step, Set<String> ids, List<String> nodes, SupportedFaults supported) {
-    supported.require(step.fault().spec(), needs(step, nodes.size()));
-    step.fault().check(nodes);
+    FaultSpec spec = step.fault().spec();
+    if (spec.target().isEmpty()) {
+      supported.require(spec, needs(step, nodes.size()));
+      step.fault().check(nodes);
+    } else {
+      List<String> ofTarget = FaultScope.of(spec, supported.roles()).nodes();
+      supported.require(spec);
+      if (waitsForLeader(step)) {
+        supported.require(spec, EnumSet.of(Capability.LEADER));
+      }
+      step.fault().check(ofTarget);
+    }
     if (!step.duration().isPositive()) {
       throw new PlanException("its duration must be greater than zero", "For example, use 5s.");
     }

@@ -161,9 +161,12 @@ record Situation(List<Part> parts) {
       ToLongFunction<Situation> slotNanos,
       long roomNanos) {
     Set<FaultKind> open = new LinkedHashSet<>();
-    asked.stream().filter(spec -> spec.variant().isEmpty()).forEach(spec -> open.add(spec.kind()));
+    asked.stream()
+        .filter(spec -> spec.variant().isEmpty() && spec.target().isEmpty())
+        .forEach(spec -> open.add(spec.kind()));
     List<Situation> known = known(open, supported, takingTurns);
-    if (known.isEmpty()) {
+    // The known situations assume that all nodes are replicas of each other.
+    if (known.isEmpty() || !supported.roles().supporting().isEmpty()) {
       return List.of();
     }
     List<Situation> chosen = new ArrayList<>();
@@ -218,7 +221,9 @@ record Situation(List<Part> parts) {
         .map(Part::fault)
         .anyMatch(fault ->
             fault.equals(asked)
-                || (asked.variant().isEmpty() && fault.kind().equals(asked.kind())));
+                || (asked.variant().isEmpty()
+                    && asked.target().isEmpty()
+                    && fault.kind().equals(asked.kind())));
   }
 
   /**

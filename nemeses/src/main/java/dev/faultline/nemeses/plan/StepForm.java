@@ -7,9 +7,12 @@ import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The JSON representation of a step. Properties that do not apply to its fault are absent. */
@@ -105,16 +108,27 @@ record StepForm(
 
   private Fault fault(String where) {
     FaultSpec spec = FaultSpec.parse(required(fault, "fault", where));
-    if (spec.variant().isEmpty()) {
+    Optional<Variant> variant = spec.variant().or(() -> impliedVariant(spec));
+    if (variant.isEmpty()) {
       throw new PlanException(
           "a plan must name an exact fault variant, but '" + spec + "' has several",
           "Choose one of " + String.join(", ", spec.kind().variantNames()) + ".");
     }
     List<String> named = Objects.requireNonNullElse(nodes, List.of());
-    Fault restored = new Fault(spec.kind(), spec.variant().get(), named, links(), clocks());
+    Fault restored = new Fault(spec.kind(), variant.get(), named, links(), clocks(), spec.target());
     rejectForeign(links(), restored.state(), spec);
     rejectForeign(clocks(), restored.clock(), spec);
     return restored;
+  }
+
+  /** In a plan, a target without a variant stands for all of its nodes. */
+  private static Optional<Variant> impliedVariant(FaultSpec spec) {
+    boolean canAffectAll =
+        spec.kind() == StandardFault.PARTITION
+            || spec.kind().variants().contains(Variant.Target.ALL);
+    return canAffectAll && !spec.target().isEmpty()
+        ? Optional.of(Variant.Target.ALL)
+        : Optional.empty();
   }
 
   private ClockState clocks() {

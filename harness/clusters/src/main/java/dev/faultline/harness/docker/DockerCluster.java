@@ -49,10 +49,12 @@ public final class DockerCluster {
     ClusterLinks links = null;
     try {
       links = infrastructure.links(layout);
-      Map<String, Integer> ports = layout.system().morePorts(); // The same in every container.
+
       Map<String, Map<String, Integer>> more =
           FirstStart.morePorts(
-              layout.system(), layout.nodes(), (port, node) -> ports.getOrDefault(port, 0));
+              layout.system(),
+              layout.nodes(),
+              (port, node) -> layout.system().systemOf(node).morePorts().getOrDefault(port, 0));
       Map<String, NodeAddresses> nodeAddresses = new LinkedHashMap<>();
       Map<String, NodeContainer> containers = new LinkedHashMap<>();
       for (String node : services.keySet()) {

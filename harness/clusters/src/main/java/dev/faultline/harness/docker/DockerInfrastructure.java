@@ -120,16 +120,18 @@ final class DockerInfrastructure implements Closeable {
     if (layout.system() instanceof ComposedSystem composed) {
       return composed.services(layout.options());
     }
-    ContainerImage image =
-        layout
-            .system()
-            .image(layout.options())
-            .orElseThrow(() ->
-                new EnvironmentException(
-                    "no container image is configured for " + layout.system().name(),
-                    "Specify one with --image."));
     Map<String, Service> services = new LinkedHashMap<>();
-    layout.nodes().forEach(node -> services.put(node, Service.plain(node, image)));
+    for (String node : layout.nodes()) {
+      ContainerImage image =
+          layout
+              .system()
+              .imageOf(node, layout.options())
+              .orElseThrow(() ->
+                  new EnvironmentException(
+                      "no container image is configured for " + layout.system().name(),
+                      "Specify one with --image."));
+      services.put(node, Service.plain(node, image));
+    }
     return services;
   }
 

@@ -18,6 +18,7 @@ import dev.faultline.harness.disk.ClusterDisks;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.proxy.ProxiedLinks;
+import dev.faultline.harness.proxy.RoleLinks;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
@@ -55,10 +56,10 @@ public final class ProcessCluster {
     Map<String, InetSocketAddress> peers = addresses(layout.nodes(), ports);
     Map<String, Map<String, Integer>> more =
         FirstStart.morePorts(layout.system(), layout.nodes(), (port, node) -> ports.next());
-    ClusterLinks links = links(layout, peers, more);
+    Map<String, InetSocketAddress> clients = addresses(layout.nodes(), ports);
+    ClusterLinks links = links(layout, peers, more, clients);
     ClusterDisks disks = new ClusterDisks(ledger);
     try {
-      Map<String, InetSocketAddress> clients = addresses(layout.nodes(), ports);
       Map<String, InetSocketAddress> metrics = addresses(layout.nodes(), ports);
       Map<String, NodeAddresses> configured = new LinkedHashMap<>();
       Map<String, NodeProcess> processes = new LinkedHashMap<>();
@@ -77,7 +78,7 @@ public final class ProcessCluster {
                         links.dialledBy(node),
                         links.socksOf(node),
                         disk.place().toString(),
-                        clients)
+                        links.clientsSeenBy(node, clients))
                     .withMorePorts(more));
         configured.put(node, addresses);
         processes.put(
@@ -121,7 +122,8 @@ public final class ProcessCluster {
         layout.system().process(node, layout.options()).with(ProgramOutput.ofNode(output));
     FirstStart.writeFiles(layout.system(), node, layout.options());
     FakeTime clock =
-        layout.system().timekeeping() == Timekeeping.LIBC && FakeTime.isInstalled()
+        layout.system().systemOf(node.node()).timekeeping() == Timekeeping.LIBC
+                && FakeTime.isInstalled()
             ? FakeTime.of(launch, layout.dataDirectory().resolve(node.node() + ".clock"))
             : null;
     return new NodeProcess.Start(
@@ -157,10 +159,14 @@ public final class ProcessCluster {
   private static ClusterLinks links(
       ClusterLayout layout,
       Map<String, InetSocketAddress> peers,
-      Map<String, Map<String, Integer>> more)
+      Map<String, Map<String, Integer>> more,
+      Map<String, InetSocketAddress> clients)
       throws IOException {
     return switch (layout.links()) {
-      case PROXIES -> ProxiedLinks.create(layout.system(), peers, more, HOST, layout.linkSeed());
+      case PROXIES ->
+          layout.roles(ClusterKind.PROCESS).named().isEmpty()
+              ? ProxiedLinks.create(layout.system(), peers, more, HOST, layout.linkSeed())
+              : RoleLinks.create(layout, peers, more, clients, HOST);
       case DIRECT -> new DirectLinks(layout.system(), peers);
       case PACKETS, SIMULATED ->
           throw new IllegalArgumentException(

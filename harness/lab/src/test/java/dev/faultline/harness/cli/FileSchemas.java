@@ -160,6 +160,7 @@ final class FileSchemas {
         page.append("\n### `" + key.getKey() + ".NAME`\n\n" + table(each));
       }
     }
+    page.append("\n### A step of `setup`\n\n" + table(system.at("/definitions/step")));
     page.append(
         """
 
@@ -187,6 +188,9 @@ final class FileSchemas {
         new ArrayList<>(List.of("| Key | Description | Default |", "|---|---|---|"));
     for (Map.Entry<String, JsonNode> key : schema.get("properties").properties()) {
       JsonNode property = key.getValue();
+      if (property.has("$ref")) {
+        continue; // A role repeats the keys of a system file.
+      }
       String description = property.get("description").asString();
       if (property.has("enum")) {
         description +=

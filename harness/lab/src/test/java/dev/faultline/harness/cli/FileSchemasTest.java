@@ -61,6 +61,7 @@ class FileSchemasTest {
           ''                                          | KEY: x
           /properties/tls                             | 'tls: {KEY: x}'
           /properties/members                         | 'members: {KEY: x}'
+          /definitions/step                           | 'setup: [{KEY: x}]'
           /properties/http                            | 'http: {KEY: x}'
           /properties/jdbc                            | 'jdbc: {KEY: x}'
           /properties/faults/additionalProperties     | 'faults: {mine: {KEY: x}}'
@@ -107,7 +108,7 @@ class FileSchemasTest {
     for (Path file : files) {
       String text = Files.readString(file);
       String kind =
-          text.contains("\npeers:")
+          text.contains("\npeers:") || text.contains("\nroles:")
               ? "system"
               : text.contains("\nmatrix:") ? "campaign" : "scenario";
       assertThat(errors(kind, text)).as("%s as a %s file", file, kind).isEmpty();
@@ -124,6 +125,9 @@ class FileSchemasTest {
           system   | '{name: a, peers: mesh, program: b}'                     | false
           system   | '{name: a, peers: direct, program: b, http: {get: c}}'   | false
           system   | '{name: a, peers: direct, program: b, run: {node: 1}}'   | false
+          system   | '{name: a, roles: {b: {program: c, setup: [d]}}}'        | true
+          system   | '{name: a, roles: {b: {programme: c}}}'                  | false
+          system   | '{name: a, roles: {b: {setup: [{run: d}]}}}'             | false
           scenario | '{for: 2s}'                                              | true
           scenario | '{nodes: {a: 1}}'                                        | false
           scenario | '{shoppers: 3}'                                          | false

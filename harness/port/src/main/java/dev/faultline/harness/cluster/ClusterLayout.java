@@ -6,6 +6,8 @@ import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,6 +41,40 @@ public record ClusterLayout(
 
   public ClusterLayout {
     nodes = List.copyOf(nodes);
+  }
+
+  /** Returns the roles of the nodes in a cluster of the given kind. */
+  public Roles roles(ClusterKind kind) {
+    return rolesOf(system, nodes, kind, links);
+  }
+
+  /**
+   * Returns the roles of a cluster, with the links that its faults can affect. Proxies exist only
+   * for the client addresses that a role is given, and between peers whose routing allows them.
+   */
+  public static Roles rolesOf(
+      SystemUnderTest system, List<String> nodes, ClusterKind kind, LinkBackend links) {
+    Roles roles = system.roles(nodes);
+    if (links != LinkBackend.PROXIES || roles.named().isEmpty()) {
+      return roles;
+    }
+    List<Role> proxied =
+        roles.all().stream()
+            .map(role ->
+                canProxyPeers(system.systemOf(role.nodes().getFirst()), kind)
+                    ? role
+                    : role.withoutPeers())
+            .toList();
+    return new Roles(roles.nodes(), proxied, roles.clientNodes(), false);
+  }
+
+  /** Returns whether proxies can be placed between the nodes of a system that has one role. */
+  public static boolean canProxyPeers(SystemUnderTest system, ClusterKind kind) {
+    return switch (system.peerRouting()) {
+      case ADDRESSES, SOCKS -> true;
+      case JAVA, NAMES -> kind == ClusterKind.PROCESS;
+      case DIRECT -> false;
+    };
   }
 
   /** Returns the files through which {@code node} reports assertions. */

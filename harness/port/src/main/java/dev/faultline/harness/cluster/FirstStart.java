@@ -40,12 +40,11 @@ public final class FirstStart {
   public static Map<String, Map<String, Integer>> morePorts(
       SystemUnderTest system, List<String> nodes, Numbers numbers) throws IOException {
     Map<String, Map<String, Integer>> more = new LinkedHashMap<>();
-    for (String port : system.morePorts().keySet()) {
-      Map<String, Integer> ofNodes = new LinkedHashMap<>();
-      for (String node : nodes) {
-        ofNodes.put(node, numbers.of(port, node));
+    for (String node : nodes) {
+      for (String port : system.systemOf(node).morePorts().keySet()) {
+        more.computeIfAbsent(port, unused -> new LinkedHashMap<>())
+            .put(node, numbers.of(port, node));
       }
-      more.put(port, ofNodes);
     }
     return more;
   }
@@ -55,6 +54,11 @@ public final class FirstStart {
    * asked for its start command without a cluster.
    */
   public static NodeAddresses nowhere(SystemUnderTest system, List<String> nodes) {
+    return nowhere(system, nodes, nodes.getFirst());
+  }
+
+  /** Returns placeholder addresses for {@code of}, which is one of {@code nodes}. */
+  public static NodeAddresses nowhere(SystemUnderTest system, List<String> nodes, String of) {
     InetSocketAddress nowhere = Loopback.at(0);
     Map<String, InetSocketAddress> all = new LinkedHashMap<>();
     Map<String, Integer> ports = new LinkedHashMap<>();
@@ -63,17 +67,9 @@ public final class FirstStart {
       ports.put(node, nowhere.getPort());
     }
     Map<String, Map<String, Integer>> more = new LinkedHashMap<>();
-    system.morePorts().keySet().forEach(port -> more.put(port, ports));
+    system.systemOf(of).morePorts().keySet().forEach(port -> more.put(port, ports));
     return new NodeAddresses(
-            nodes.getFirst(),
-            nowhere,
-            nowhere,
-            nowhere,
-            nowhere,
-            all,
-            Optional.of(nowhere),
-            "data",
-            all)
+            of, nowhere, nowhere, nowhere, nowhere, all, Optional.of(nowhere), "data", all)
         .withMorePorts(more);
   }
 

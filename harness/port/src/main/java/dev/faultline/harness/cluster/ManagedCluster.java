@@ -1,5 +1,7 @@
 package dev.faultline.harness.cluster;
 
+import com.google.common.collect.Maps;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
@@ -16,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
 
 /**
  * A cluster as a run uses it, with client endpoints and lifecycle methods in addition to fault
@@ -25,6 +28,11 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
 
   /** Returns the endpoint of each node, for clients in the harness. */
   Map<String, ClientEndpoint> clientEndpoints();
+
+  /** Returns the endpoints of the nodes that the workload talks to. */
+  default Map<String, ClientEndpoint> endpointsForClients() {
+    return Maps.filterKeys(clientEndpoints(), roles().clientNodes()::contains);
+  }
 
   /**
    * Returns clients of this cluster, which runs {@code system}. Each of their calls completes
@@ -68,6 +76,21 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
   default CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("no fault may end " + node));
+  }
+
+  /**
+   * Runs a command in an environment from which it can reach the nodes. Fails with a {@link
+   * java.util.concurrent.TimeoutException} if it had to be killed after {@code timeout}.
+   */
+  default CompletionStage<ExternalCommand.Result> run(
+      List<String> words, Path directory, Duration timeout) {
+    return carryOut(() -> {
+      try {
+        return new ExternalCommand(words, timeout).directory(directory).run();
+      } catch (ExternalCommand.TimedOutException e) {
+        throw new TimeoutException(e.output());
+      }
+    });
   }
 
   /** Runs a task that may block, in an environment from which it can reach the nodes. */

@@ -65,7 +65,11 @@ public final class NodeProbes implements AutoCloseable {
       SystemUnderTest system,
       Map<String, InetSocketAddress> clients,
       Map<String, InetSocketAddress> metrics) {
-    this(system, clients, metrics, system.reportsStatus() ? system.statusProbe(clients) : null);
+    this(
+        system,
+        clients,
+        metrics,
+        RoleStatusProbe.of(system, clients, SystemUnderTest::statusProbe));
   }
 
   /** Creates probes that use {@code statusProbe} instead of the system's own status probe. */
@@ -115,7 +119,9 @@ public final class NodeProbes implements AutoCloseable {
     InetSocketAddress client = clients.get(node);
     return client == null
         ? CompletableFuture.failedFuture(new IllegalArgumentException("no node " + node))
-        : system.checkHealth(client, Optional.ofNullable(metrics.get(node)), TIMEOUT);
+        : system
+            .systemOf(node)
+            .checkHealth(client, Optional.ofNullable(metrics.get(node)), TIMEOUT);
   }
 
   /** See {@link ManagedCluster#metrics}. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
@@ -13,6 +14,7 @@ import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Roles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,7 +85,8 @@ public final class ThreadedCluster implements ManagedCluster {
         new NodeProbes(
             layout.system(),
             infrastructure.clients(),
-            layout.system().servesMetrics() ? infrastructure.metrics() : Map.of());
+            Maps.filterKeys(
+                infrastructure.metrics(), node -> layout.system().systemOf(node).servesMetrics()));
     for (String node : nodes.keySet()) {
       threads.put(
           node,
@@ -142,6 +145,11 @@ public final class ThreadedCluster implements ManagedCluster {
   @Override
   public List<String> nodes() {
     return layout.nodes();
+  }
+
+  @Override
+  public Roles roles() {
+    return layout.roles(kind);
   }
 
   @Override
@@ -318,6 +326,7 @@ public final class ThreadedCluster implements ManagedCluster {
           NodeCondition condition = one.condition();
           return new FaultedNode(
               Objects.requireNonNull(addresses.get(node))
+                  .among(roles().of(node).nodes())
                   .seenAt(
                       infrastructure.clients(),
                       Optional.ofNullable(infrastructure.metrics().get(node))),

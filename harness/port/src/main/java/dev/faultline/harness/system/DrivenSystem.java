@@ -1,5 +1,13 @@
 package dev.faultline.harness.system;
 
+import dev.faultline.harness.system.SystemUnderTest.StatusProbe;
+import dev.faultline.workloads.client.ClientFactory;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /** A system that delegates its client protocol to a replaceable driver. */
 public interface DrivenSystem extends SystemUnderTest {
 
@@ -8,4 +16,36 @@ public interface DrivenSystem extends SystemUnderTest {
 
   /** Returns a copy of this system that uses another driver for the same protocol. */
   DrivenSystem with(SystemDriver other);
+
+  @Override
+  default ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+    return driver().clients(ofClientNodes(endpoints), timeout);
+  }
+
+  @Override
+  default ClientFactory clientsOf(Map<String, ClientEndpoint> endpoints, Duration timeout) {
+    return driver().clientsOf(ofClientNodes(endpoints), timeout);
+  }
+
+  @Override
+  default String adviceOnStart() {
+    return driver().adviceOnStart();
+  }
+
+  @Override
+  default boolean reportsStatus() {
+    return driver().reportsStatus();
+  }
+
+  @Override
+  default StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
+    return driver().statusProbe(ofClientNodes(endpoints));
+  }
+
+  /** Returns the entries of {@code byNode} for the nodes that the driver connects to. */
+  default <T> Map<String, T> ofClientNodes(Map<String, T> byNode) {
+    Map<String, T> selected = new LinkedHashMap<>(byNode);
+    selected.keySet().retainAll(roles(List.copyOf(byNode.keySet())).clientNodes());
+    return selected;
+  }
 }

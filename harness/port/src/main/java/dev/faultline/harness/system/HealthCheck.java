@@ -10,6 +10,7 @@ import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
@@ -32,10 +33,18 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
   /** The check for nodes whose protocol is unknown. */
   public static final HealthCheck TCP = new HealthCheck(null, null);
 
+  /** The check for nodes that have no client port, such as workers. It always succeeds. */
+  public static final HealthCheck NONE = new HealthCheck("", null);
+
   private static final String SUCCESS = "HTTP/\\S+ 2\\d\\d(\\s.*)?";
 
   /** The status line of a response, and the round-trip time. */
   private record Answer(String status, long nanos) {}
+
+  /** Returns whether this is {@link #NONE}, with or without TLS. */
+  public boolean isNone() {
+    return "".equals(path);
+  }
 
   /** Returns a check that requests {@code path} over HTTP. */
   public static HealthCheck http(String path) {
@@ -53,6 +62,9 @@ public record HealthCheck(@Nullable String path, @Nullable SSLContext tls) {
    */
   public CompletionStage<Void> check(
       InetSocketAddress client, Optional<InetSocketAddress> metrics, Duration timeout) {
+    if (isNone()) {
+      return CompletableFuture.completedFuture(null);
+    }
     return BlockingProbe.ask(
             () -> {
               if (path == null) {

@@ -22,7 +22,8 @@ import java.util.Optional;
  *     address, a link proxy, or an address that only this node's SOCKS5 proxy can resolve
  * @param socks the SOCKS5 proxy through which to connect to peers, if any
  * @param dataDirectory the node's private directory, preserved across restarts
- * @param clients the client address of each node, including itself; these are never proxied
+ * @param clients the client address of each node, including itself. Only those of other roles may
+ *     be proxies
  * @param tls the node's TLS files, if it must use TLS
  * @param morePorts the additional peer ports, by port name and then by node name
  * @param joins the members of the running cluster that this node joins, including itself; empty if
@@ -162,6 +163,25 @@ public record NodeAddresses(
    */
   public NodeAddresses joining(List<String> members) {
     return with(tls, morePorts, members);
+  }
+
+  /** Returns a copy whose peers are only {@code role}, the nodes of this node's role. */
+  public NodeAddresses among(List<String> role) {
+    Map<String, InetSocketAddress> ofRole = new LinkedHashMap<>(peers);
+    ofRole.keySet().retainAll(role);
+    return new NodeAddresses(
+        node,
+        client,
+        peer,
+        metrics,
+        advertisedClient,
+        ofRole,
+        socks,
+        dataDirectory,
+        clients,
+        tls,
+        morePorts,
+        joins);
   }
 
   private NodeAddresses with(

@@ -2,6 +2,7 @@ package dev.faultline.harness.system;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.Workload;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -92,6 +93,30 @@ public interface SystemUnderTest extends SystemDriver {
     return Optional.empty();
   }
 
+  /**
+   * Returns the roles of a cluster of {@code nodes}. By default, all nodes are alike. A system with
+   * roles determines the names of its nodes itself.
+   */
+  default Roles roles(List<String> nodes) {
+    return Roles.single(nodes);
+  }
+
+  /**
+   * Returns the system that defines the role of {@code node}: its ports, health check, peer routing
+   * and clocks. Nodes are always launched through this system, not the returned one.
+   */
+  default SystemUnderTest systemOf(String node) {
+    return this;
+  }
+
+  /**
+   * Returns the stages in which a cluster of {@code nodes} starts. By default there are none: all
+   * nodes start at once, and need no setup.
+   */
+  default List<StartStage> startStages(List<String> nodes) {
+    return List.of();
+  }
+
   /** Returns how a node addresses its peers. */
   PeerRouting peerRouting();
 
@@ -135,6 +160,11 @@ public interface SystemUnderTest extends SystemDriver {
 
   /** Returns the image of a node's container; empty if there is none. */
   Optional<ContainerImage> image(SystemOptions options);
+
+  /** Returns the image of {@code node}, which depends on its role; empty if there is none. */
+  default Optional<ContainerImage> imageOf(String node, SystemOptions options) {
+    return image(options);
+  }
 
   /** Returns how a node's container is started: the arguments of its image's entry point. */
   Launch container(NodeAddresses node, SystemOptions options);

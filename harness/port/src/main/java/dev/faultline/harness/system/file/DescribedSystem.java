@@ -2,7 +2,6 @@ package dev.faultline.harness.system.file;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Plugins;
-import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.FaultProvider;
@@ -12,6 +11,8 @@ import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.ProgramKind;
+import dev.faultline.harness.system.SetupStep;
+import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -19,10 +20,10 @@ import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.machine.PeerNames;
 import dev.faultline.harness.system.machine.Program;
 import dev.faultline.workloads.Workload;
-import dev.faultline.workloads.client.ClientFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,8 @@ import javax.net.ssl.SSLContext;
  * @param members the commands for membership changes; empty if they are not supported
  * @param simulatedAs the simulator to use, if the file specifies one
  * @param customFaults the custom faults that the file defines
+ * @param setup the steps that prepare running nodes
+ * @param where the position of its keys
  */
 record DescribedSystem(
     String name,
@@ -77,7 +80,9 @@ record DescribedSystem(
     Timekeeping timekeeping,
     Optional<MemberCommands.Words> members,
     Optional<ProgramKind> simulatedAs,
-    List<FileFault> customFaults)
+    List<FileFault> customFaults,
+    List<FileSetup> setup,
+    String where)
     implements DeclaredSystem {
 
   /** Templates for a node's arguments and additional environment variables. */
@@ -146,7 +151,9 @@ record DescribedSystem(
         timekeeping,
         members,
         simulatedAs,
-        customFaults);
+        customFaults,
+        setup,
+        where);
   }
 
   @Override
@@ -237,7 +244,7 @@ record DescribedSystem(
         .formatted(front.getAddress().getHostAddress(), front.getPort());
   }
 
-  private boolean isOption(String argument) {
+  boolean isOption(String argument) {
     return options.stream().anyMatch(name -> argument.startsWith(name + "="));
   }
 
@@ -257,29 +264,18 @@ record DescribedSystem(
     return filled;
   }
 
-  @Override
-  public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return driver.clients(endpoints, timeout);
+  /** Returns the templates from which a node's command, environment and files are made. */
+  Stream<Template> templates() {
+    return Stream.of(program, words.arguments(), words.environment().values(), files.values())
+        .flatMap(Collection::stream);
   }
 
   @Override
-  public ClientFactory clientsOf(Map<String, ClientEndpoint> endpoints, Duration timeout) {
-    return driver.clientsOf(endpoints, timeout);
-  }
-
-  @Override
-  public String adviceOnStart() {
-    return driver.adviceOnStart();
-  }
-
-  @Override
-  public boolean reportsStatus() {
-    return driver.reportsStatus();
-  }
-
-  @Override
-  public StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    return driver.statusProbe(endpoints);
+  public List<StartStage> startStages(List<String> nodes) {
+    List<SetupStep> steps = setup.stream().map(step -> step.bind(nodes, driver)).toList();
+    return steps.isEmpty()
+        ? List.of()
+        : List.of(new StartStage("", where, nodes, List.of(), steps));
   }
 
   @Override

@@ -141,7 +141,7 @@ sealed interface FaultAct {
       return ShellCommands.arguments(command);
     }
 
-    private List<String> arguments(FaultedNode node) throws IOException {
+    List<String> arguments(FaultedNode node) throws IOException {
       if (!node.handles().keySet().containsAll(handles())) {
         throw new IOException(node.name() + " is not running");
       }
@@ -189,23 +189,28 @@ sealed interface FaultAct {
 
     @Override
     public String perform(FaultedNode node) throws IOException, InterruptedException {
+      return send(node, ANSWERED_WITHIN);
+    }
+
+    String send(FaultedNode node, Duration timeout) throws IOException, InterruptedException {
       if (!node.handles().keySet().containsAll(handles())) {
         throw new IOException(node.name() + " is not running");
       }
       String filled = place.with(node.handles()).fillIn(node.addresses(), SystemOptions.STANDARD);
       String text = body.with(node.handles()).fillIn(node.addresses(), SystemOptions.STANDARD);
       if (!filled.startsWith("/")) {
-        return ask(node, filled, text);
+        return ask(node, filled, text, timeout);
       }
       Set<InetSocketAddress> asked = new LinkedHashSet<>(List.of(node.addresses().client()));
       if (isForAny) {
-        asked.addAll(node.addresses().clients().values());
+        NodeAddresses addresses = node.addresses();
+        asked.addAll(Maps.filterKeys(addresses.clients(), addresses.peers()::containsKey).values());
       }
       List<IOException> failures = new ArrayList<>();
       for (InetSocketAddress one : asked) {
         try {
           String scheme = node.tls().isPresent() ? "https://" : "http://";
-          return ask(node, scheme + NodeAddresses.text(one) + filled, text);
+          return ask(node, scheme + NodeAddresses.text(one) + filled, text, timeout);
         } catch (IOException e) {
           failures.add(e);
         }
@@ -216,7 +221,7 @@ sealed interface FaultAct {
           .orElse(failures.getFirst());
     }
 
-    private String ask(FaultedNode node, String place, String text)
+    private String ask(FaultedNode node, String place, String text, Duration timeout)
         throws IOException, InterruptedException {
       HttpClient.Builder builder =
           HttpClient.newBuilder()
@@ -225,7 +230,7 @@ sealed interface FaultAct {
       node.tls().ifPresent(builder::sslContext);
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create(place))
-              .timeout(ANSWERED_WITHIN)
+              .timeout(timeout)
               .method(method, HttpRequest.BodyPublishers.ofString(text));
       if (text.startsWith("{") || text.startsWith("[")) {
         request.header("Content-Type", "application/json");

@@ -194,13 +194,17 @@ record FileFault(
 
   @Override
   public Optional<String> refusal(String cluster) {
-    List<FaultAct> acts = acts();
+    return refusal(acts(), cluster);
+  }
+
+  /** Returns why {@code acts} cannot run with this kind of cluster, or empty if they can. */
+  static Optional<String> refusal(List<FaultAct> acts, String cluster) {
     List<String> handles = acts.stream().flatMap(act -> act.handles().stream()).toList();
     return switch (cluster) {
       case "process" -> named(handles, "pid", cluster);
-      case "docker" -> named(handles, "container", cluster).or(this::dataOutsideContainer);
-      case "ssh" -> named(handles, "host", cluster).or(this::dataOutsideHost);
-      case "existing" -> named(handles, "node", cluster).or(this::unknownData);
+      case "docker" -> named(handles, "container", cluster).or(() -> dataOutsideContainer(acts));
+      case "ssh" -> named(handles, "host", cluster).or(() -> dataOutsideHost(acts));
+      case "existing" -> named(handles, "node", cluster).or(() -> unknownData(acts));
       default ->
           acts.stream().anyMatch(FaultAct.OfCommand.class::isInstance)
               ? Optional.of(
@@ -211,8 +215,8 @@ record FileFault(
     };
   }
 
-  private Stream<FaultAct.OfCommand> commandsWithData() {
-    return acts().stream()
+  private static Stream<FaultAct.OfCommand> commandsWithData(List<FaultAct> acts) {
+    return acts.stream()
         .filter(FaultAct.OfCommand.class::isInstance)
         .map(FaultAct.OfCommand.class::cast)
         .filter(command -> command.uses("data"));
@@ -222,8 +226,8 @@ record FileFault(
    * Rejects commands that use a container's data path outside the container. On this machine, a
    * path such as {@code /var/lib/etcd} may hold real data.
    */
-  private Optional<String> dataOutsideContainer() {
-    return commandsWithData()
+  private static Optional<String> dataOutsideContainer(List<FaultAct> acts) {
+    return commandsWithData(acts)
             .noneMatch(command -> command.usesDataLocally(part -> part.contains("{container}")))
         ? Optional.empty()
         : Optional.of(
@@ -234,8 +238,9 @@ record FileFault(
    * Rejects commands that use a host's data path on this machine, where they would succeed without
    * affecting the node.
    */
-  private Optional<String> dataOutsideHost() {
-    return commandsWithData().noneMatch(command -> command.usesDataLocally(REMOTE.asPredicate()))
+  private static Optional<String> dataOutsideHost(List<FaultAct> acts) {
+    return commandsWithData(acts)
+            .noneMatch(command -> command.usesDataLocally(REMOTE.asPredicate()))
         ? Optional.empty()
         : Optional.of(
             "its command runs on this machine, but {data} is a path on the node's host; use 'ssh {host} ...', and quote the remote command if it has operators such as && or >");
@@ -245,8 +250,8 @@ record FileFault(
    * Rejects commands that use the data directory of an existing cluster, which is unknown. The
    * variable would be empty, so <code>rm -rf {data}/*</code> would start at the root.
    */
-  private Optional<String> unknownData() {
-    return commandsWithData()
+  private static Optional<String> unknownData(List<FaultAct> acts) {
+    return commandsWithData(acts)
         .findAny()
         .map(unused ->
             "it uses {data}, which --cluster existing does not provide; write the path itself");

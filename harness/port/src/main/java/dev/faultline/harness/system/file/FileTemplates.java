@@ -29,6 +29,9 @@ record FileTemplates(Map<String, String> known, PeerRouting routing, boolean has
   Template of(YamlNode.Text text) {
     Template template = Template.of(text, known);
     for (String variable : template.variables()) {
+      if (variable.contains(".client")) {
+        continue; // The address of a role, whatever its name.
+      }
       if (variable.equals(SOCKS) && routing != PeerRouting.SOCKS) {
         throw text.wrong("'{socks}' requires 'peers: socks'");
       }

@@ -26,7 +26,7 @@ public final class SystemFile {
 
   static final String SIMULATED_AS = "simulated-as";
 
-  private static final List<String> KEYS =
+  static final List<String> KEYS =
       List.of(
           "name",
           "description",
@@ -48,6 +48,9 @@ public final class SystemFile {
           "clock",
           "members",
           SIMULATED_AS,
+          RoleLayout.ROLES,
+          RoleLayout.CLIENTS,
+          FileSetup.KEY,
           "faults",
           "api",
           "http",
@@ -66,6 +69,7 @@ public final class SystemFile {
           "options",
           "ports",
           "health",
+          FileSetup.KEY,
           "faults",
           "api",
           "http",
@@ -105,7 +109,10 @@ public final class SystemFile {
       Path file, Optional<String> version, List<String> arguments, ClassLoader loader)
       throws IOException {
     YamlNode.Mapping keys = YamlNode.read(file).mapping("a system", KEYS);
-    return new SystemReader(file, keys, version, arguments, loader).system();
+    Optional<RoleLayout> layout = RoleLayout.of(file, keys);
+    return layout.isPresent()
+        ? new RoleReader(file, keys, layout.get(), version, arguments, loader).system()
+        : new SystemReader(file, keys, version, arguments, loader, Map.of()).system();
   }
 
   /**
@@ -117,7 +124,7 @@ public final class SystemFile {
       String text = Resources.toString(Resources.getResource(SystemFile.class, name), UTF_8);
       YamlNode.Mapping keys = YamlNode.parse(file, text).mapping("a system", KEYS);
       ClassLoader loader = SystemFile.class.getClassLoader();
-      return new SystemReader(file, keys, Optional.empty(), List.of(), loader).system();
+      return new SystemReader(file, keys, Optional.empty(), List.of(), loader, Map.of()).system();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -131,7 +138,7 @@ public final class SystemFile {
    * @param declaration the embedded keys, such as {@code api}, {@code ports} and {@code health}. If
    *     none specifies an API, Faultline has no client for the system
    */
-  public static SystemUnderTest spokenTo(
+  public static DeclaredSystem spokenTo(
       Path file, String name, YamlNode.Mapping declaration, ClassLoader loader) throws IOException {
     Map<String, YamlNode.Entry> keys =
         new LinkedHashMap<>(declaration.mapping("'x-faultline'", OF_SPEAKING).entries());
@@ -146,7 +153,8 @@ public final class SystemFile {
             new YamlNode.Mapping(declaration.where(), keys),
             Optional.empty(),
             List.of(),
-            loader)
+            loader,
+            Map.of())
         .system();
   }
 
@@ -160,7 +168,11 @@ public final class SystemFile {
    * of the file, overridden by its {@code run} section.
    */
   public static Optional<YamlNode> run(Path file) throws IOException {
-    return YamlNode.read(file) instanceof YamlNode.Mapping system ? run(system) : Optional.empty();
+    if (!(YamlNode.read(file) instanceof YamlNode.Mapping system)) {
+      return Optional.empty();
+    }
+    Optional<RoleLayout> layout = RoleLayout.of(file, system);
+    return run(layout.isPresent() ? layout.get().withDefaultsOfClientRole(system) : system);
   }
 
   /** Returns the default scenario options for an already parsed system file. */
@@ -187,7 +199,7 @@ public final class SystemFile {
         && operations.value("cas").isEmpty();
   }
 
-  private static YamlNode.Entry entry(YamlNode.Mapping system, String value) {
+  static YamlNode.Entry entry(YamlNode.Mapping system, String value) {
     return new YamlNode.Entry(system.where(), new YamlNode.Text(system.where(), value));
   }
 
@@ -196,9 +208,14 @@ public final class SystemFile {
    * between local processes.
    */
   public static boolean hasDirectPeers(Path file) throws IOException {
-    return YamlNode.read(file) instanceof YamlNode.Mapping system
-        && system.value("peers").orElse(system) instanceof YamlNode.Text peers
-        && peers.value().equals("direct");
+    if (!(YamlNode.read(file) instanceof YamlNode.Mapping system)) {
+      return false;
+    }
+    Optional<RoleLayout> layout = RoleLayout.of(file, system);
+    return layout.isPresent()
+        ? layout.get().lacksProxies()
+        : system.value("peers").orElse(system) instanceof YamlNode.Text peers
+            && peers.value().equals("direct");
   }
 
   /** Returns the one-line description of the system in {@code file}. */

@@ -6,7 +6,6 @@ import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SystemDriver;
-import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.driver.FileRules;
 import java.io.IOException;
@@ -42,14 +41,18 @@ final class SystemReader {
   /**
    * Creates a reader for {@code file}, which was parsed into {@code keys}. The other parameters are
    * as for {@link SystemFile#read}.
+   *
+   * @param roles the variables for the addresses of roles; see {@link RoleLayout#variables}
    */
   SystemReader(
       Path file,
       YamlNode.Mapping keys,
       Optional<String> version,
       List<String> arguments,
-      ClassLoader loader)
+      ClassLoader loader,
+      Map<String, String> roles)
       throws IOException {
+    known.putAll(roles);
     this.file = file;
     this.directory =
         Optional.ofNullable(file.toAbsolutePath().normalize().getParent()).orElse(Path.of("/"));
@@ -116,7 +119,7 @@ final class SystemReader {
     return configured.value();
   }
 
-  SystemUnderTest system() {
+  DescribedSystem system() {
     if ((routing == PeerRouting.ADDRESSES || routing == PeerRouting.SOCKS)
         && !ports.more().isEmpty()) {
       throw keys.wrong(
@@ -154,7 +157,9 @@ final class SystemReader {
         timekeeping(),
         members(driver),
         simulatedAs(),
-        FileFault.all(keys, templates, directory));
+        FileFault.all(keys, templates, directory),
+        FileSetup.all(keys, templates, directory),
+        keys.where());
   }
 
   private void refuseFilesOutsideData() {
@@ -292,6 +297,9 @@ final class SystemReader {
     Optional<YamlNode.Text> text = keys.text(key);
     if (text.isEmpty() || text.get().value().equals("tcp")) {
       return HealthCheck.TCP;
+    }
+    if (key.equals("health") && text.get().value().equals("none")) {
+      return HealthCheck.NONE;
     }
     if (!text.get().value().matches("/\\S*")) {
       throw text.get()

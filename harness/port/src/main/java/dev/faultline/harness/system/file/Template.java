@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.base.Splitter;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.NodeAddresses;
@@ -16,6 +17,7 @@ import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * n1=http://127.0.0.1:4001,n2=http://127.0.0.1:4002}.
  *
  * @param known the variables that the system file defines, each with its value if that is the same
- *     for all nodes, and otherwise with an empty string
+ *     for all nodes, and otherwise with an empty string. An address of a role has the names of the
+ *     role's nodes
  */
 record Template(String text, Map<String, String> known) {
 
@@ -80,6 +83,10 @@ record Template(String text, Map<String, String> known) {
 
   private static final List<String> PARTS =
       List.of("NODE", "INDEX", "ADDRESS", "HOST", "PORT", "SCHEME");
+
+  /** The suffixes that turn the name of a role or node into a variable for its client address. */
+  static final List<String> OF_ROLES =
+      List.of(".client", ".client.host", ".client.port", ".clients");
 
   /** The suffix of the variables for port numbers, including additional ports. */
   private static final String PORT = ".port";
@@ -140,7 +147,7 @@ record Template(String text, Map<String, String> known) {
 
   /** Returns an error message for an invalid variable, or an empty string if it is valid. */
   private static String mistake(String name, @Nullable String form, Map<String, String> known) {
-    if (REPEATED.contains(name)) {
+    if (REPEATED.contains(name) || (known.containsKey(name) && name.endsWith(".clients"))) {
       return form == null || form.equals(":") || form.contains("{")
           ? "'{%1$s}' requires a format for each address, without braces, such as {%1$s:NODE=ADDRESS}"
               .formatted(name)
@@ -150,6 +157,10 @@ record Template(String text, Map<String, String> known) {
       List<String> all =
           Stream.concat(names().stream(), known.keySet().stream()).distinct().toList();
       String nearest = NearestName.hint(name, all);
+      List<String> addresses = all.stream().filter(each -> each.endsWith(".client")).toList();
+      if (nearest.isEmpty() && !addresses.isEmpty()) {
+        nearest = "; the addresses of roles and nodes are {" + String.join("}, {", addresses) + "}";
+      }
       return "unknown variable '{%s}'%s"
           .formatted(name, nearest.isEmpty() ? NearestName.choice(name, all) : nearest);
     }
@@ -171,7 +182,7 @@ record Template(String text, Map<String, String> known) {
     List<String> words = PLACE.matcher(form).results().map(MatchResult::group).toList();
     List<String> parts = new ArrayList<>(PARTS);
     for (String name : known.keySet()) {
-      if (name.endsWith(PORT)) {
+      if (name.endsWith(PORT) && !isOfRole(name)) {
         parts.add(name.substring(0, name.length() - PORT.length()).toUpperCase(Locale.ROOT));
       }
     }
@@ -201,7 +212,20 @@ record Template(String text, Map<String, String> known) {
    * not.
    */
   private boolean isSame(String name) {
-    return known.containsKey(name) && !name.endsWith(PORT);
+    return known.containsKey(name) && !name.endsWith(PORT) && !isOfRole(name);
+  }
+
+  private static boolean isOfRole(String name) {
+    return OF_ROLES.stream().anyMatch(name::endsWith);
+  }
+
+  /** Returns the nodes whose client addresses the text refers to by their role or name. */
+  Stream<String> addressedNodes() {
+    return variables().stream().filter(Template::isOfRole).flatMap(name -> nodesOf(name).stream());
+  }
+
+  private List<String> nodesOf(String variable) {
+    return Splitter.on(',').splitToList(known.getOrDefault(variable, ""));
   }
 
   /** Returns whether the text uses the variable {@code name}. */
@@ -243,7 +267,11 @@ record Template(String text, Map<String, String> known) {
         String separator = "";
         for (Map.Entry<String, InetSocketAddress> entry : addresses(name, node).entrySet()) {
           word.addLiteral(separator);
-          addForm(word, form.substring(1), node, entry.getKey(), entry.getValue());
+          int position =
+              (isOfRole(name) ? nodesOf(name) : List.copyOf(node.peers().keySet()))
+                      .indexOf(entry.getKey())
+                  + 1;
+          addForm(word, form.substring(1), node, entry.getKey(), position, entry.getValue());
           separator = between;
         }
       }
@@ -255,14 +283,30 @@ record Template(String text, Map<String, String> known) {
     if (isSame(name)) {
       return known.getOrDefault(name, "");
     }
+    if (isOfRole(name)) {
+      List<InetSocketAddress> all = List.copyOf(addresses(name, node).values());
+      if (name.endsWith(".host")) {
+        return host(all.getFirst());
+      }
+      return name.endsWith(PORT)
+          ? "" + all.getFirst().getPort()
+          : all.stream().map(NodeAddresses::text).collect(Collectors.joining(","));
+    }
     var plain = PLAIN.get(name);
     return plain == null
         ? further(name.substring(0, name.length() - PORT.length()), node.node(), node)
         : plain.apply(node, options);
   }
 
-  private static Map<String, InetSocketAddress> addresses(String name, NodeAddresses node) {
+  private Map<String, InetSocketAddress> addresses(String name, NodeAddresses node) {
     Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
+    if (isOfRole(name)) {
+      // A node that only stands in for validating a command knows no other addresses.
+      nodesOf(name)
+          .forEach(
+              other -> addresses.put(other, node.clients().getOrDefault(other, node.client())));
+      return addresses;
+    }
     switch (name) {
       case "cluster", "others" -> addresses.putAll(node.members());
       case "clients", "other-clients" -> {
@@ -278,7 +322,12 @@ record Template(String text, Map<String, String> known) {
   }
 
   private static void addForm(
-      ShellWord word, String form, NodeAddresses by, String node, InetSocketAddress address) {
+      ShellWord word,
+      String form,
+      NodeAddresses by,
+      String node,
+      int position,
+      InetSocketAddress address) {
     int end = 0;
     for (MatchResult place : PLACE.matcher(form).results().toList()) {
       word.addLiteral(form.substring(end, place.start()));
@@ -286,7 +335,7 @@ record Template(String text, Map<String, String> known) {
       String port = place.group().toLowerCase(Locale.ROOT);
       switch (place.group()) {
         case "NODE" -> word.addValue(node);
-        case "INDEX" -> word.addValue(index(node, by));
+        case "INDEX" -> word.addValue("" + position);
         case "ADDRESS" -> word.addValue(NodeAddresses.text(address));
         case "HOST" -> word.addValue(host(address));
         case "SCHEME" -> word.addValue(scheme(by));

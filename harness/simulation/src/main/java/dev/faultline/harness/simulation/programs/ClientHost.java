@@ -94,6 +94,15 @@ public abstract class ClientHost implements AutoCloseable {
     return network;
   }
 
+  /**
+   * Creates the machine for a node whose Java program shares this host's JVM.
+   *
+   * @throws UnsupportedOperationException if this host has no simulated threads
+   */
+  public NodeMachine javaMachine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
+    throw new UnsupportedOperationException("Java nodes require simulated threads");
+  }
+
   /** Prepares the probes. Called once, before any of the methods below. */
   public abstract void start(Setup setup) throws IOException;
 

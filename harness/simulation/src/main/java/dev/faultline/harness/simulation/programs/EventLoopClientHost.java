@@ -2,8 +2,10 @@ package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.NodeProbes;
+import dev.faultline.harness.cluster.RoleStatusProbe;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -19,6 +21,8 @@ import dev.faultline.harness.system.etcd.EtcdMembership;
 import dev.faultline.harness.system.file.DeclaredSystem;
 import dev.faultline.harness.system.file.EtcdSystem;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.grpc.ClientLoop;
 import java.io.IOException;
@@ -27,6 +31,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -84,17 +89,28 @@ public final class EventLoopClientHost extends ClientHost {
   private EventLoopClientHost(SystemUnderTest system, Surroundings surroundings) {
     super(surroundings, surroundings.scheduler()::nowNanos);
     this.system = system;
-    this.driver = system instanceof DeclaredSystem declared ? declared.driver() : system;
+    this.driver = driverOf(system);
     this.scheduler = surroundings.scheduler();
   }
 
   /** Returns whether the clients and probes of {@code system} can run on the event loop. */
   public static boolean supports(SystemUnderTest system) {
-    return system instanceof EtcdSystem
-        || (system instanceof DeclaredSystem declared
-            && (declared.driver() instanceof EtcdDriver
-                || declared.driver() instanceof HttpDriver
-                || declared.driver() instanceof NoDriver));
+    Roles roles = system.roles(List.of());
+    return supportsDriver(system)
+        && roles.supporting().stream()
+            .filter(Role::reportsLeader)
+            .allMatch(role -> supportsDriver(system.systemOf(role.nodes().getFirst())));
+  }
+
+  private static boolean supportsDriver(SystemUnderTest system) {
+    SystemDriver driver = driverOf(system);
+    return system instanceof DrivenSystem
+        ? driver instanceof EtcdDriver || driver instanceof HttpDriver || driver instanceof NoDriver
+        : system instanceof EtcdSystem;
+  }
+
+  private static SystemDriver driverOf(SystemUnderTest system) {
+    return system instanceof DrivenSystem driven ? driven.driver() : system;
   }
 
   @Override
@@ -103,16 +119,22 @@ public final class EventLoopClientHost extends ClientHost {
     metrics = setup.metrics();
     // A due task ends the turn of a node, and a host with threads has one at this time.
     scheduler.after(PROBE_START_NANOS, () -> {});
-    if (driver instanceof EtcdDriver etcd) {
-      statusProbe = etcd.statusProbe(new EventLoopEtcdClients.Calls(loop, clients));
-    }
+    statusProbe = RoleStatusProbe.of(system, clients, this::statusProbe);
+  }
+
+  private StatusProbe statusProbe(SystemUnderTest ofRole, Map<String, InetSocketAddress> nodes) {
+    return switch (driverOf(ofRole)) {
+      case EtcdDriver etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(loop, nodes));
+      default -> throw new IllegalStateException(ofRole.name() + " needs threads");
+    };
   }
 
   @Override
   public ClientFactory clients(Duration timeout) {
     return switch (driver) {
       case EtcdDriver unused -> new EventLoopEtcdClients(loop, clients, timeout);
-      case HttpDriver requests -> requests.clients(loop, clients, timeout);
+      case HttpDriver requests ->
+          requests.clients(loop, ((DrivenSystem) system).ofClientNodes(clients), timeout);
       case NoDriver none -> none.clients(clients, timeout);
       default -> throw new IllegalStateException(driver + " needs threads");
     };
@@ -136,7 +158,8 @@ public final class EventLoopClientHost extends ClientHost {
   public CompletionStage<Void> checkHealth(String node) {
     InetSocketAddress client = Objects.requireNonNull(clients.get(node), node);
     return probe(() -> {
-      if (!(system instanceof DeclaredSystem declared)) {
+      if (!(system.systemOf(node) instanceof DeclaredSystem declared)
+          || declared.health().isNone()) {
         return CompletableFuture.completedFuture(null);
       }
       String path = declared.health().path();

@@ -19,10 +19,15 @@ import java.util.function.Supplier;
  * The simulator for unmodified Linux programs. {@link NodePrograms} runs the nodes.
  *
  * @param clients runs the system's clients and probes
+ * @param javaNodes the nodes that run as Java programs on the threads of {@code clients} instead
  * @param remark a message that explains to the user why this simulator was chosen
  */
 public record LinuxSimulator(
-    SystemUnderTest system, SystemOptions options, ClientHost.Provider clients, String remark)
+    SystemUnderTest system,
+    SystemOptions options,
+    ClientHost.Provider clients,
+    List<String> javaNodes,
+    String remark)
     implements Simulator {
 
   @Override
@@ -52,7 +57,13 @@ public record LinuxSimulator(
             surroundings,
             host,
             ScratchFolder.open(surroundings.seed()));
-    cluster.prepare(nodes, setup -> cluster.linuxMachines().machine(setup), remark);
+    cluster.prepare(
+        nodes,
+        setup ->
+            javaNodes.contains(setup.node())
+                ? host.javaMachine(setup)
+                : cluster.linuxMachines().machine(setup),
+        remark);
     return cluster;
   }
 

@@ -1,7 +1,9 @@
 package dev.faultline.harness.simulation.programs;
 
+import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.FirstStart;
@@ -19,6 +21,7 @@ import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.SystemOptions;
@@ -27,6 +30,7 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -89,6 +93,11 @@ public final class ProgramCluster extends VirtualCluster {
 
   /** The machines of Linux nodes and of test commands, or null until one is needed. */
   private NodePrograms.@Nullable Machines linuxMachines;
+
+  private @Nullable SimulatedSetup setup;
+
+  /** The number of test commands and setup commands that have been started. */
+  private int commandsStarted;
 
   /** The state of a node that persists across restarts. */
   final class ProgramNode implements Node {
@@ -227,7 +236,7 @@ public final class ProgramCluster extends VirtualCluster {
       clientHost.start(
           new ClientHost.Setup(
               clients,
-              system.servesMetrics() ? metrics : Map.of(),
+              Maps.filterKeys(metrics, node -> system.systemOf(node).servesMetrics()),
               scratch.path().resolve(ClientHost.NAME),
               output(ClientHost.NAME),
               log(ClientHost.NAME)));
@@ -249,12 +258,16 @@ public final class ProgramCluster extends VirtualCluster {
       MachineFactory factory)
       throws EnvironmentException, IOException {
     Map<String, InetSocketAddress> peers = addresses(names, 1);
-    List<String> ports = List.copyOf(system.morePorts().keySet());
+
     Map<String, Map<String, Integer>> more = // These follow the metrics port.
         FirstStart.morePorts(
             system,
             names,
-            (port, node) -> FIRST_PORT + 10 * names.indexOf(node) + 3 + ports.indexOf(port));
+            (port, node) ->
+                FIRST_PORT
+                    + 10 * names.indexOf(node)
+                    + 3
+                    + List.copyOf(system.systemOf(node).morePorts().keySet()).indexOf(port));
     for (String name : names) {
       NodeAddresses addresses =
           addresses(name, clients, peers, metrics, scratch.path().resolve(name))
@@ -281,9 +294,12 @@ public final class ProgramCluster extends VirtualCluster {
   private NodeMachine.Setup machineSetup(NodeAddresses node, SimulatedClock clock)
       throws EnvironmentException, IOException {
     String name = node.node();
+    Launch launch = system.process(node, options);
+    boolean hasRoles = !system.roles(List.of(name)).named().isEmpty();
     return new NodeMachine.Setup(
         name,
-        ProgramOutput.addToSimulated(system.process(node, options), output(name)),
+        ProgramOutput.addToSimulated(
+            hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch), output(name)),
         Path.of(node.dataDirectory()),
         scratch.path().resolve(name + OUTPUT),
         log(name),
@@ -307,7 +323,25 @@ public final class ProgramCluster extends VirtualCluster {
         new SimulatedClock(
             SimulatorFaultRates.CALM,
             surroundings.seed().fork("clock of " + CommandFiles.NAME).random()),
-        Files.createDirectory(scratch.path().toRealPath().resolve(CommandFiles.NAME)));
+        Files.createDirectory(scratch.path().toRealPath().resolve(CommandFiles.NAME)),
+        () -> ++commandsStarted);
+  }
+
+  @Override
+  public CompletionStage<ExternalCommand.Result> run(
+      List<String> words, Path directory, Duration timeout) {
+    try {
+      if (setup == null) {
+        setup =
+            new SimulatedSetup(
+                linuxMachines(),
+                surroundings,
+                scratch.path().toRealPath().resolve(SimulatedSetup.NAME));
+      }
+      return setup.run(words, directory, timeout, ++commandsStarted);
+    } catch (EnvironmentException | IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
   }
 
   /**
@@ -469,7 +503,11 @@ public final class ProgramCluster extends VirtualCluster {
   public CompletionStage<FaultedNode> faulted(String name) {
     boolean runs = node(name).isOn();
     return CompletableFuture.completedFuture(
-        new FaultedNode(node(name).addresses, Map.of(), runs, Optional.empty()));
+        new FaultedNode(
+            node(name).addresses.among(roles().of(name).nodes()),
+            Map.of(),
+            runs,
+            Optional.empty()));
   }
 
   @Override
@@ -554,6 +592,11 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   @Override
+  public Roles roles() {
+    return system.roles(nodes());
+  }
+
+  @Override
   public Set<Capability> capabilities() {
     return CapabilityTable.ofSimulator(platform, system);
   }
@@ -603,6 +646,9 @@ public final class ProgramCluster extends VirtualCluster {
       closer.register(scratch::close);
       if (linuxMachines != null) {
         closer.register(linuxMachines::close);
+      }
+      if (setup != null) {
+        closer.register(setup::close);
       }
       closer.register(clientHost::close);
       nodes.values().forEach(node -> closer.register(node.machine::close));

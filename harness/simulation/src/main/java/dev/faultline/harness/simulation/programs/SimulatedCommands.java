@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 
 /**
  * Runs test commands inside the simulation, sharing the nodes' clock and network. Each command is a
@@ -28,27 +29,33 @@ import java.util.concurrent.CompletionStage;
 final class SimulatedCommands implements CommandRunner {
 
   /** A shell wrapper that changes to the command's directory and then execs the command. */
-  private static final List<String> START = List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"");
+  static final List<String> START = List.of("/bin/sh", "-c", "cd \"$0\" && exec \"$@\"");
 
   private final CommandFiles files;
   private final NodePrograms.Machines machines;
   private final SimulatedClock clock;
   private final Path folder;
   private final Path output;
-  private int runs;
+  private final IntSupplier numbers;
 
   /**
    * Creates a command runner.
    *
    * @param folder an existing directory in which each command gets a temporary directory
+   * @param numbers supplies a new number for each command
    */
   SimulatedCommands(
-      CommandFiles files, NodePrograms.Machines machines, SimulatedClock clock, Path folder)
+      CommandFiles files,
+      NodePrograms.Machines machines,
+      SimulatedClock clock,
+      Path folder,
+      IntSupplier numbers)
       throws IOException {
     this.files = files;
     this.machines = machines;
     this.clock = clock;
     this.folder = folder;
+    this.numbers = numbers;
     // The symlink gives commands the same output path in every run, wherever the logs are stored.
     this.output = Files.createSymbolicLink(folder.resolve("output"), files.output().directory());
   }
@@ -66,8 +73,7 @@ final class SimulatedCommands implements CommandRunner {
   @Override
   public RunningCommand start(TestCommand command, Map<String, String> more) {
     try {
-      runs++;
-      return new Running(command, runs, more);
+      return new Running(command, numbers.getAsInt(), more);
     } catch (IOException | EnvironmentException e) {
       return new NotStarted(CompletableFuture.failedFuture(e));
     }

@@ -2,6 +2,7 @@ package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.NodeProbes;
+import dev.faultline.harness.cluster.RoleStatusProbe;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
@@ -9,10 +10,12 @@ import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.programs.ClientHost;
 import dev.faultline.harness.simulation.programs.ClientSockets;
 import dev.faultline.harness.simulation.programs.EventLoopEtcdClients;
+import dev.faultline.harness.simulation.programs.NodeMachine;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.harness.unmodified.SharedLoader.OwnClients;
 import dev.faultline.harness.unmodified.hooks.Hooks;
 import dev.faultline.harness.unmodified.hooks.Statics;
@@ -95,12 +98,9 @@ final class JavaClientHost extends ClientHost {
     return new JavaClientHost(system, surroundings);
   }
 
-  JavaFiles files() {
-    return files;
-  }
-
-  JavaWorld world() {
-    return world;
+  @Override
+  public NodeMachine javaMachine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
+    return new JavaMachine(setup, surroundings, files, world);
   }
 
   private JavaProcess process() {
@@ -129,17 +129,28 @@ final class JavaClientHost extends ClientHost {
             unused -> {});
     process.began(); // Keeps the process alive even when all client threads have exited.
     JavaRandomness.beginPools();
+    EventLoopEtcdClients.Calls calls = new EventLoopEtcdClients.Calls(sockets(), addresses);
     Optional<SystemUnderTest.StatusProbe> threadless =
-        EventLoopEtcdClients.etcd(system)
-            .map(etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(sockets(), addresses)));
+        addresses.keySet().stream()
+            .flatMap(node -> etcdOf(node).stream())
+            .findFirst()
+            .map(etcd -> etcd.statusProbe(calls));
     probes =
         runNow(() -> {
           // Otherwise it would be created lazily, at an unpredictable time.
           Objects.requireNonNull(process().commonPool());
           SystemUnderTest isolated = OwnClients.of(system);
-          return threadless.isEmpty()
-              ? new NodeProbes(isolated, addresses, setup.metrics())
-              : new NodeProbes(isolated, addresses, setup.metrics(), threadless.get());
+          return new NodeProbes(
+              isolated,
+              addresses,
+              setup.metrics(),
+              RoleStatusProbe.of(
+                  isolated,
+                  addresses,
+                  (ofRole, endpoints) ->
+                      etcdOf(endpoints.keySet().iterator().next()).isPresent()
+                          ? threadless.orElseThrow()
+                          : ofRole.statusProbe(endpoints)));
         });
   }
 
@@ -148,6 +159,10 @@ final class JavaClientHost extends ClientHost {
     T result = world.askNow(process(), task);
     JavaRandomness.beginPools(); // The first run in a JVM creates additional pools.
     return result;
+  }
+
+  private Optional<EtcdDriver> etcdOf(String node) {
+    return EventLoopEtcdClients.etcd(RoleStatusProbe.reporterOf(system, node));
   }
 
   private ClientSockets sockets() {
@@ -171,9 +186,7 @@ final class JavaClientHost extends ClientHost {
 
   @Override
   public CompletionStage<NodeStatus> status(String node) {
-    return EventLoopEtcdClients.etcd(system).isPresent()
-        ? probes().status(node)
-        : onThread(() -> probes().status(node));
+    return etcdOf(node).isPresent() ? probes().status(node) : onThread(() -> probes().status(node));
   }
 
   @Override

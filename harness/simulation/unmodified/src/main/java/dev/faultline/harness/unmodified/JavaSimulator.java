@@ -48,19 +48,15 @@ record JavaSimulator(SystemUnderTest system, SystemOptions options) implements S
     JavaClientHost host = JavaClientHost.create(system, surroundings);
     ProgramCluster cluster =
         new ProgramCluster(system, options, platform(), surroundings, host, ScratchFolder.open());
-    cluster.prepare(
-        nodes,
-        new Machines(surroundings, host),
-        "nodes run as Java programs inside Faultline's JVM");
+    cluster.prepare(nodes, new Machines(host), "nodes run as Java programs inside Faultline's JVM");
     return cluster;
   }
 
-  private record Machines(Surroundings surroundings, JavaClientHost host)
-      implements MachineFactory {
+  private record Machines(JavaClientHost host) implements MachineFactory {
 
     @Override
     public NodeMachine machine(NodeMachine.Setup setup) throws EnvironmentException, IOException {
-      return new JavaMachine(setup, surroundings, host.files(), host.world());
+      return host.javaMachine(setup);
     }
 
     @Override

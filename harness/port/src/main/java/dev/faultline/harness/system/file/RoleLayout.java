@@ -1,0 +1,287 @@
+package dev.faultline.harness.system.file;
+
+import dev.faultline.harness.TextFile;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.system.driver.FileRules;
+import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.fault.FaultSpec;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The roles that a system file declares, with their nodes and start order. Reading it loads no
+ * classes and downloads nothing, so that options can be resolved with it.
+ */
+public final class RoleLayout {
+
+  static final String ROLES = "roles";
+  static final String CLIENTS = "clients";
+  static final String SYSTEM = "system";
+  static final String COUNT = "count";
+  static final String AFTER = "after";
+
+  private static final int MAX_COUNT = 9;
+  private static final int MAX_NODES = 30;
+
+  /** The default count for a system that is written in Java, such as etcd. */
+  private static final int REPLICAS = 3;
+
+  /**
+   * One role.
+   *
+   * @param where the position of its name
+   * @param file the system file that it includes, if any
+   * @param included the keys of that file; empty if there is none
+   */
+  record Entry(
+      String name,
+      String where,
+      YamlNode.Mapping keys,
+      List<String> nodes,
+      Optional<Path> file,
+      YamlNode.Mapping included) {
+
+    List<String> after() {
+      return keys.list(AFTER).stream().map(YamlNode.Text::value).toList();
+    }
+
+    /** Returns whether the role is defined in place, and not by another system. */
+    boolean isInline() {
+      return keys.text(SYSTEM).isEmpty();
+    }
+  }
+
+  private final Map<String, Entry> roles;
+  private final Entry clients;
+
+  private RoleLayout(Map<String, Entry> roles, Entry clients) {
+    this.roles = roles;
+    this.clients = clients;
+  }
+
+  /**
+   * Reads the roles in {@code file}; empty if it declares none.
+   *
+   * @throws UserError if they are invalid
+   */
+  public static Optional<RoleLayout> read(Path file) throws IOException {
+    return YamlNode.read(file) instanceof YamlNode.Mapping system
+        ? of(file, system)
+        : Optional.empty();
+  }
+
+  static Optional<RoleLayout> of(Path file, YamlNode.Mapping system) {
+    if (system.value(ROLES).isEmpty()) {
+      if (system.value(CLIENTS).isPresent()) {
+        throw system
+            .value(CLIENTS)
+            .get()
+            .wrong(
+                "'clients' names one of the 'roles', but this file has none; for a driver, use 'client'");
+      }
+      return Optional.empty();
+    }
+    YamlNode.Mapping declared = system.within(ROLES, List.of());
+    Map<String, Entry> roles = new LinkedHashMap<>();
+    declared.entries().forEach((name, role) -> roles.put(name, entry(file, name, role)));
+    if (roles.isEmpty()) {
+      throw declared.wrong("'roles' is empty; define at least one role");
+    }
+    RoleLayout layout = new RoleLayout(roles, clients(system, roles));
+    if (layout.nodes().size() > MAX_NODES) {
+      throw declared.wrong("the roles have more than " + MAX_NODES + " nodes in total");
+    }
+    for (Entry role : roles.values()) {
+      if (layout.nodes().contains(role.name())) {
+        throw new UserError(
+            role.where(), "'" + role.name() + "' is also the name of a node; rename the role");
+      }
+    }
+    var unused = layout.inStartOrder();
+    return Optional.of(layout);
+  }
+
+  private static Entry entry(Path file, String name, YamlNode.Entry role) {
+    if (!name.matches("[a-z]([a-z0-9-]{0,28}[a-z0-9])?")) {
+      throw new UserError(
+          role.where(),
+          "'%s' is not a valid role name; use up to 30 lowercase letters, digits and hyphens"
+              .formatted(name));
+    }
+    Optional<String> fault =
+        FaultSpec.names().stream().filter(each -> each.endsWith(":" + name)).findFirst();
+    if (fault.isPresent()) {
+      throw new UserError(
+          role.where(),
+          "a role cannot be called '%s', because of the fault %s; rename the role"
+              .formatted(name, fault.get()));
+    }
+    List<String> known = new ArrayList<>(SystemFile.KEYS);
+    known.removeAll(List.of(ROLES, CLIENTS, "name", "run"));
+    known.addAll(List.of(SYSTEM, COUNT, AFTER));
+    YamlNode.Mapping keys = role.value().mapping("the role '" + name + "'", known);
+    Optional<YamlNode.Text> system = keys.text(SYSTEM);
+    Optional<Path> other = system.flatMap(text -> locate(file, text.value()));
+    YamlNode.Mapping included =
+        other.isPresent()
+            ? include(other.get(), system.orElseThrow())
+            : new YamlNode.Mapping(keys.where(), Map.of());
+    int count =
+        keys.text(COUNT)
+            .or(() -> included.within("run", List.of()).text("nodes"))
+            .map(RoleLayout::count)
+            .orElse(system.isPresent() ? REPLICAS : 1);
+    List<String> nodes = IntStream.rangeClosed(1, count).mapToObj(index -> name + index).toList();
+    return new Entry(name, role.where(), keys, nodes, other, included);
+  }
+
+  private static Optional<Path> locate(Path file, String system) {
+    return SystemFile.isNamedBy(system)
+        ? Optional.of(file.toAbsolutePath().resolveSibling(system).normalize())
+        : BuiltInSystems.file(system);
+  }
+
+  private static YamlNode.Mapping include(Path file, YamlNode.Text reference) {
+    YamlNode content;
+    try {
+      content = YamlNode.read(file);
+    } catch (NoSuchFileException unused) {
+      throw reference.wrong(TextFile.missing(file));
+    } catch (IOException e) {
+      throw reference.wrong(file + " cannot be read: " + e.getMessage());
+    }
+    if (content instanceof YamlNode.Mapping keys
+        && (keys.value(ROLES).isPresent() || keys.value("services").isPresent())) {
+      throw reference.wrong(
+          "'%s' has roles or services of its own; a role's system must have only one program"
+              .formatted(reference.value()));
+    }
+    return content.mapping("a system", SystemFile.KEYS);
+  }
+
+  private static int count(YamlNode.Text text) {
+    if (!text.value().matches("[1-" + MAX_COUNT + "]")) {
+      throw text.wrong(
+          "'%s' is not a number of nodes between 1 and %d".formatted(text.value(), MAX_COUNT));
+    }
+    return Integer.parseInt(text.value());
+  }
+
+  private static Entry clients(YamlNode.Mapping system, Map<String, Entry> roles) {
+    if (system.value(CLIENTS).isEmpty() && roles.size() == 1) {
+      return roles.values().iterator().next();
+    }
+    String why = "name the role that the workload talks to: " + String.join(", ", roles.keySet());
+    return named(system.required(CLIENTS, why), roles);
+  }
+
+  private static Entry named(YamlNode.Text name, Map<String, Entry> roles) {
+    Entry role = roles.get(name.value());
+    if (role == null) {
+      throw name.wrong(
+          "unknown role '" + name.value() + "'" + NearestName.choice(name.value(), roles.keySet()));
+    }
+    return role;
+  }
+
+  /** Returns the roles in file order. */
+  List<Entry> roles() {
+    return List.copyOf(roles.values());
+  }
+
+  /** Returns the roles, each after those that it depends on. */
+  List<Entry> inStartOrder() {
+    Map<String, Entry> ordered = new LinkedHashMap<>();
+    roles.values().forEach(role -> visit(role, List.of(role.name()), ordered));
+    return List.copyOf(ordered.values());
+  }
+
+  private void visit(Entry role, List<String> path, Map<String, Entry> ordered) {
+    if (ordered.containsKey(role.name())) {
+      return;
+    }
+    for (YamlNode.Text name : role.keys().list(AFTER)) {
+      List<String> longer = new ArrayList<>(path);
+      longer.add(name.value());
+      if (path.contains(name.value())) {
+        throw name.wrong(
+            "'after' has a cycle: %s; remove one of these dependencies"
+                .formatted(
+                    String.join(
+                        " -> ", longer.subList(path.indexOf(name.value()), longer.size()))));
+      }
+      visit(named(name, roles), longer, ordered);
+    }
+    ordered.put(role.name(), role);
+  }
+
+  Entry clientRole() {
+    return clients;
+  }
+
+  /** Returns the names of all nodes, role by role. */
+  public List<String> nodes() {
+    return roles.values().stream().flatMap(role -> role.nodes().stream()).toList();
+  }
+
+  /** Returns the nodes of the role that the workload talks to. */
+  public List<String> clientNodes() {
+    return clients.nodes();
+  }
+
+  /** Returns the system files that the roles include. */
+  public List<Path> includedFiles() {
+    return roles.values().stream().flatMap(role -> role.file().stream()).toList();
+  }
+
+  /** Returns the template variables for addresses, each with the nodes that it stands for. */
+  Map<String, String> variables() {
+    Map<String, String> variables = new LinkedHashMap<>();
+    for (Entry role : roles.values()) {
+      for (String suffix : Template.OF_ROLES) {
+        variables.put(role.name() + suffix, String.join(",", role.nodes()));
+        role.nodes().forEach(node -> variables.put(node + suffix, node));
+      }
+    }
+    return variables;
+  }
+
+  /** Returns whether it is known that no connection between local processes has a proxy. */
+  boolean lacksProxies() {
+    YamlNode.Mapping keys = clients.isInline() ? clients.keys() : clients.included();
+    return roles.size() == 1
+        && (clients.isInline() || clients.file().isPresent())
+        && keys.text("peers").filter(peers -> !peers.value().equals("direct")).isEmpty();
+  }
+
+  /**
+   * Returns {@code system} with the keys of the client role that determine default options. An
+   * included file contributes them only if its driver is used, and does not choose the faults of
+   * the other roles.
+   */
+  YamlNode.Mapping withDefaultsOfClientRole(YamlNode.Mapping system) {
+    Map<String, YamlNode.Entry> keys = new LinkedHashMap<>(clients.keys().entries());
+    if (!SystemFile.saysHowToSpeak(system)) {
+      keys.putAll(clients.included().entries());
+    }
+    Map<String, YamlNode.Entry> run =
+        new LinkedHashMap<>(
+            new YamlNode.Mapping(system.where(), keys).within("run", List.of()).entries());
+    run.keySet().removeAll(List.of("nodes", "faults"));
+    if (system.value(FileRules.RULES_KEY).isPresent()) {
+      run.clear(); // The included options belong to another workload.
+    }
+    run.putAll(system.within("run", List.of()).entries());
+    keys.putAll(system.entries());
+    keys.put("run", new YamlNode.Entry(system.where(), new YamlNode.Mapping(system.where(), run)));
+    return new YamlNode.Mapping(system.where(), keys);
+  }
+}

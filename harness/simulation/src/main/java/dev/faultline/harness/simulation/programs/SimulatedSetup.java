@@ -1,0 +1,105 @@
+package dev.faultline.harness.simulation.programs;
+
+import com.google.common.collect.ImmutableMap;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.system.Launch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Runs the commands of setup steps inside the simulation, each as a Linux program on a machine of
+ * its own. Only tasks on the run's event loop may use this class.
+ */
+final class SimulatedSetup {
+
+  /** The name of the machines in network links and trace events. */
+  static final String NAME = "setup";
+
+  private final NodePrograms.Machines machines;
+  private final Scheduler scheduler;
+  private final SimulatedClock clock;
+  private final Path folder;
+  private final List<NodeMachine> running = new ArrayList<>();
+
+  /** Creates a runner whose commands get temporary directories in {@code folder}. */
+  SimulatedSetup(NodePrograms.Machines machines, Surroundings surroundings, Path folder) {
+    this.machines = machines;
+    this.scheduler = surroundings.scheduler();
+    this.clock =
+        new SimulatedClock(
+            SimulatorFaultRates.CALM, surroundings.seed().fork("clock of " + NAME).random());
+    this.folder = folder;
+  }
+
+  /**
+   * Runs a command; see {@link ProgramCluster#run}.
+   *
+   * @param number distinguishes it from all other commands of the run, including test commands
+   */
+  CompletionStage<ExternalCommand.Result> run(
+      List<String> command, Path directory, Duration timeout, int number)
+      throws IOException, EnvironmentException {
+    Path home = Files.createDirectories(folder.resolve("" + number));
+    Path log = Files.createDirectories(folder.resolve("logs")).resolve(number + ".log");
+    List<String> words = new ArrayList<>(SimulatedCommands.START);
+    words.add(directory.toString());
+    words.addAll(command);
+    Launch launch =
+        UserPath.addTo(
+            new Launch(words, ImmutableMap.of("HOME", home.toString(), "TMPDIR", home.toString())));
+    CompletableFuture<Integer> exit = new CompletableFuture<>();
+    NodeMachine machine =
+        machines.beside(
+            new NodeMachine.Setup(NAME, launch, home, home, log, clock, exit::complete, () -> {}),
+            number);
+    machine.start();
+    running.add(machine);
+    Scheduler.Timer timer =
+        scheduler.after(
+            timeout.toNanos(), () -> exit.completeExceptionally(new TimeoutException()));
+    return exit.whenComplete(
+            (code, failure) -> {
+              timer.cancel();
+              kill(machine);
+            })
+        .thenApply(code -> new ExternalCommand.Result(code, output(log, machine), ""));
+  }
+
+  private static String output(Path log, NodeMachine machine) {
+    try {
+      String missed = machine.missed();
+      return (Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "")
+          + (missed == null ? "" : "The simulator does not provide " + missed + ".");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void kill(NodeMachine machine) {
+    try {
+      running.remove(machine);
+      machine.kill(); // Also kills its child processes.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Kills the commands that are still running. */
+  void close() {
+    List.copyOf(running).forEach(this::kill);
+  }
+}

@@ -1,0 +1,98 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.system.SetupStep;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Repeats the setup steps of nodes that faults have restarted. Confined to the scheduler's thread.
+ *
+ * <p>While faults are active, a step may fail because of them, so it is repeated until it succeeds.
+ * Only a failure of attempts that began after healing is an error.
+ */
+final class RestartSetup {
+
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
+
+  private final SetupRunner runner;
+  private final List<SetupStep> steps;
+  private final Duration patience;
+
+  /** The setup that follows the latest restart of each node. */
+  private final Map<String, CompletableFuture<Optional<String>>> pending = new LinkedHashMap<>();
+
+  private boolean isHealed;
+
+  /**
+   * Prepares to repeat the steps of {@code request} that run after restarts. If restarts wipe the
+   * nodes' data, that includes all steps.
+   */
+  RestartSetup(RunRequest request, SetupRunner runner) {
+    boolean wipes = request.scenario().faults().wipeOnRestart();
+    this.runner = runner;
+    this.patience = request.scenario().recovery();
+    this.steps =
+        request.startStages().stream()
+            .flatMap(stage -> stage.setup().stream())
+            .filter(step -> wipes || step.runsAfterRestart())
+            .toList();
+  }
+
+  /** Starts the setup of {@code node}, in place of one that is still running. */
+  void restarted(String node) {
+    List<SetupStep> ofNode = steps.stream().filter(step -> step.nodes().contains(node)).toList();
+    if (!ofNode.isEmpty()) {
+      CompletableFuture<Optional<String>> result = new CompletableFuture<>();
+      Optional.ofNullable(pending.put(node, result))
+          .ifPresent(old -> old.complete(Optional.empty()));
+      runner.scheduler().post(() -> run(node, ofNode, result));
+    }
+  }
+
+  private void run(String node, List<SetupStep> left, CompletableFuture<Optional<String>> result) {
+    if (left.isEmpty() || result.isDone() || runner.watch().isAbandoned()) {
+      result.complete(Optional.empty());
+      return;
+    }
+    boolean beganAfterHealing = isHealed;
+    var unused =
+        runner
+            .untilUp(List.of(node), patience)
+            .thenCompose(up ->
+                result.isDone()
+                    ? result
+                    : runner.run(left.getFirst(), node).thenApply(done -> Optional.<String>empty()))
+            .whenComplete((done, failure) -> {
+              if (failure == null) {
+                run(node, left.subList(1, left.size()), result);
+              } else if (!beganAfterHealing) {
+                runner.scheduler().after(RETRY_DELAY.toNanos(), () -> run(node, left, result));
+              } else {
+                // A node that does not come up at all is left to the recovery check.
+                result.complete(
+                    Optional.of(StageFailure.cause(failure))
+                        .filter(StagedStart.StageException.class::isInstance)
+                        .map(StageFailure::words));
+              }
+            });
+  }
+
+  /**
+   * Waits for the pending steps after all faults were healed. Completes with the description of a
+   * step that failed, or empty if none did.
+   */
+  CompletionStage<Optional<String>> finish() {
+    isHealed = true;
+    CompletionStage<Optional<String>> first = CompletableFuture.completedFuture(Optional.empty());
+    for (CompletableFuture<Optional<String>> result : pending.values()) {
+      first = first.thenCombine(result, (earlier, later) -> earlier.or(() -> later));
+    }
+    return first.whenComplete((failure, unused) -> isHealed = false);
+  }
+}

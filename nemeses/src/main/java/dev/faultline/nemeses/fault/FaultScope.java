@@ -1,0 +1,118 @@
+package dev.faultline.nemeses.fault;
+
+import dev.faultline.nemeses.Link;
+import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The part of a cluster that a fault's target names: a role ({@code db}), a node ({@code db1}), or
+ * the links between two of these ({@code app-db}). The fault's variant chooses among {@code nodes}.
+ *
+ * @param name the target as the user writes it; empty for the whole cluster
+ * @param others the nodes at the other end of the links; empty unless the target names links
+ */
+public record FaultScope(String name, List<String> nodes, List<String> others, Roles roles) {
+
+  /** Returns the scope that {@code target} names, if there is one. */
+  static Optional<FaultScope> find(String target, Roles roles) {
+    if (target.isEmpty()) {
+      return Optional.of(new FaultScope(target, roles.nodes(), List.of(), roles));
+    }
+    List<String> nodes = nodesOf(target, roles);
+    if (!nodes.isEmpty()) {
+      return Optional.of(new FaultScope(target, nodes, List.of(), roles));
+    }
+    // The names themselves may contain hyphens.
+    for (int at = target.indexOf('-'); at >= 0; at = target.indexOf('-', at + 1)) {
+      List<String> left = nodesOf(target.substring(0, at), roles);
+      List<String> right = nodesOf(target.substring(at + 1), roles);
+      if (!left.isEmpty() && !right.isEmpty() && Collections.disjoint(left, right)) {
+        return Optional.of(new FaultScope(target, left, right, roles));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /**
+   * Returns the scope of the target of {@code spec}.
+   *
+   * @throws PlanException if the cluster has no such role or node
+   */
+  public static FaultScope of(FaultSpec spec, Roles roles) {
+    return find(spec.target(), roles).orElseThrow(() -> unknown(spec, roles));
+  }
+
+  private static List<String> nodesOf(String name, Roles roles) {
+    return roles.named().stream()
+        .filter(role -> role.name().equals(name))
+        .map(Role::nodes)
+        .findFirst()
+        .orElse(roles.nodes().contains(name) ? List.of(name) : List.of());
+  }
+
+  private static PlanException unknown(FaultSpec spec, Roles roles) {
+    if (roles.named().isEmpty()) {
+      return FaultSpec.unknownVariant(spec.kind(), spec.kind().word() + ":" + spec.target());
+    }
+    Set<String> targets = new LinkedHashSet<>();
+    roles.named().forEach(role -> targets.add(role.name()));
+    targets.addAll(roles.nodes());
+    targets.addAll(connections(roles));
+    List<String> words = new ArrayList<>(targets);
+    spec.kind().variants().forEach(variant -> words.add(variant.word()));
+    return new PlanException(
+        "unknown role, node or link '%s' in '%s'%s"
+            .formatted(
+                spec.target(),
+                spec.kind().word() + ":" + spec.target(),
+                NearestName.hint(spec.target(), words)),
+        "The targets are " + String.join(", ", targets) + ".");
+  }
+
+  /** Returns a target such as {@code app-db} for each role that uses another one. */
+  static List<String> connections(Roles roles) {
+    List<String> connections = new ArrayList<>();
+    for (Role role : roles.named()) {
+      role.uses().stream()
+          .filter(used -> !used.equals(role.name()))
+          .forEach(used -> connections.add(role.name() + "-" + used));
+    }
+    return connections;
+  }
+
+  /** Returns the role of the nodes. The scope must not be the whole cluster. */
+  Role role() {
+    return roles.of(nodes.getFirst());
+  }
+
+  /** Returns the nodes that are asked for their leader. */
+  public List<String> leaderCandidates() {
+    return name.isEmpty() ? roles.clientNodes() : nodes;
+  }
+
+  /** Returns the links of {@code targets} in this scope that faults can affect. */
+  List<Link> linksOf(List<String> targets) {
+    return roles.links().stream()
+        .filter(link -> leaves(link, targets) || leaves(link.reverse(), targets))
+        .toList();
+  }
+
+  private boolean leaves(Link link, List<String> targets) {
+    return targets.contains(link.from()) && (others.isEmpty() || others.contains(link.to()));
+  }
+
+  /** Returns the links between {@code targets} and other nodes that faults can affect. */
+  List<Link> boundaryOf(List<String> targets) {
+    return linksOf(targets).stream()
+        .filter(link -> !targets.contains(link.from()) || !targets.contains(link.to()))
+        .toList();
+  }
+}
