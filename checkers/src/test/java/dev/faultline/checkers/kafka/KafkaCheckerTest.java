@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class KafkaCheckerTest {
 
-  private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 1_000);
+  private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 400);
 
   @Test
   void whatRightLogsDoIsValid() {

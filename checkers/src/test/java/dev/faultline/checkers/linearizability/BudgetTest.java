@@ -30,6 +30,7 @@ class BudgetTest {
   private final Model<?> model = Models.named("cas-register").orElseThrow();
   private final LinearizabilityChecker checker = new LinearizabilityChecker(model);
 
+  @Tag("nightly")
   @Test
   @Tag("long")
   void whereverTheTimeEndsTheVerdictIsRightOrUnknown() {

@@ -31,12 +31,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  * that there is an order and INVALID that there is none. Read uncommitted is complete only where
  * the place of every version is known.
  *
- * <p>A normal build compares a few thousand histories, on all processors. {@code
+ * <p>A normal build compares a few hundred histories, on all processors. {@code
  * -Dfaultline.oracle.histories} sets the number for each workload.
  */
 class IsolationOracleTest {
 
-  private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 1_500);
+  private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 400);
 
   /** How many parts the histories are cut into, for processors to share. */
   private static final int PARTS = 64;

@@ -167,6 +167,7 @@ class ExistingClusterIT {
   }
 
   /** A plugin's workload can make any call, and need not declare that it is cluster-wide. */
+  @Tag("nightly")
   @Test
   void clientsDoNotSendRequestsThatReachBeyondTheRun() throws Exception {
     addHistoryAndLease();

@@ -61,6 +61,7 @@ class RunIT {
     assertThat(second.planJson()).hasSameTextualContentAs(kept.planJson());
   }
 
+  @Tag("nightly")
   @Test
   void aKnownBugIsCaughtAndShown() {
     Ran ran =

@@ -23,6 +23,7 @@ class ShrinkCommandTest {
 
   @TempDir Path directory;
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource("paxos, accept-below-promise, ' asks for promises under number '")
   void aFindingIsMadeSmallAndStillShows(String system, String bug, String step) throws Exception {

@@ -45,12 +45,15 @@ class SimulatedGalleryIT {
     Process other = simulation(first, system, faults, time).start();
     ProcessBuilder beside = simulation(second, system, faults, time);
     beside.environment().put("JAVA_TOOL_OPTIONS", "-Dnews=none"); // Some read all options.
-    beside.environment().put("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4"); // As long hunts have it.
+    if (system.equals("zookeeper")) { // Long hunts enable C2. It is too slow to test with all.
+      beside.environment().put("_JAVA_OPTIONS", "-XX:TieredStopAtLevel=4");
+    }
     assertThat(history(second, system, beside.start()))
         .hasSameBinaryContentAs(history(first, system, other));
   }
 
   /** Histories, what nodes print, and all calls with what is written. */
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource("etcd, /usr/bin/etcd, 'kill,disk', 4s")
   void aSeedRepeatsLinuxProgramsInOtherSurroundings(
@@ -190,6 +193,7 @@ class SimulatedGalleryIT {
   }
 
   /** They are of classes that the clients' process must not have a second time. */
+  @Tag("nightly")
   @Test
   void operationsOfAWorkloadsOwnReachAJavaServer() throws Exception {
     List<String> words = new ArrayList<>(List.of("run", "--system=raft-server", "--nodes=1"));

@@ -53,6 +53,7 @@ class SpecialCharactersIT {
     assertThat(ended.status()).as(ended.screen()).isZero();
   }
 
+  @Tag("nightly")
   @Test
   void pathsReachShellsIntactAndEscapeSequencesReachNeitherScreenNorSummary() throws Exception {
     Files.writeString(

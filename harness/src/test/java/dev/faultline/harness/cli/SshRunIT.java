@@ -76,6 +76,7 @@ class SshRunIT {
     return Files.readString(harness.directory().resolve("logs").resolve(node).resolve("node.log"));
   }
 
+  @Tag("nightly")
   @Test
   void theBundledServerIsValidUnderFaults() throws Exception {
     String[] options = {
@@ -131,6 +132,7 @@ class SshRunIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void clocksOfHostsThatShareAKernelAreNotSet() throws Exception {
     String own = Files.readString(machines.bootId("n2"));
@@ -144,6 +146,7 @@ class SshRunIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void anUploadThatIsTooLargeIsRefusedBeforeAnyHostIsContacted() throws Exception {
     HarnessProcess harness =

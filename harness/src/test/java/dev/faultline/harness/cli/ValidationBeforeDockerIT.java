@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class ValidationBeforeDockerIT {
 
   @TempDir Path directory;
 
+  @Tag("nightly")
   @Test
   void invalidOptionsAreRefusedWithoutContactingDocker() throws Exception {
     Files.writeString(

@@ -41,6 +41,7 @@ import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -188,6 +189,7 @@ class NodeDiskIT {
   }
 
   /** Blocks of the disk are written in any order; a file grows only by what is on the disk. */
+  @Tag("nightly")
   @Test
   void aPowerCutCanLeaveAnyPartOfWhatWasNotSynced() throws IOException {
     int block = 4096;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class NodeContainerIT {
 
   @TempDir Path directory;
 
+  @Tag("nightly")
   @Test
   void aNodeThatJoinsHasAnotherCommandAndKeepsItsDataUntilTheyAreErased() throws Exception {
     ClusterLayout layout =

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Hunts for bugs that are there, and for those that are not. */
@@ -128,6 +129,7 @@ class HuntTest {
     assertThat(third).isEmpty();
   }
 
+  @Tag("nightly")
   @Test
   void runsFollowEarlierOnesWhateverIsMadeSideBySide() throws Exception {
     Map<ScenarioKey<?>, String> tiny =
@@ -167,6 +169,7 @@ class HuntTest {
     assertThat(histories(repeated)).isEqualTo(histories(List.of(made)));
   }
 
+  @Tag("nightly")
   @Test
   void aRunFollowsFromItsSeedInAnotherJvm() throws Exception {
     Process other =

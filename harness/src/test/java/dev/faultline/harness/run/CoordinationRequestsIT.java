@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ class CoordinationRequestsIT {
   /** The first request of a kind takes a second on a busy machine; one of them waits in vain. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"raft", "etcd"})
   void areAnsweredAlike(String system, @TempDir Path runs) throws Exception {

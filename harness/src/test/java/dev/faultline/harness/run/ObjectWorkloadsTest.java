@@ -7,12 +7,14 @@ import dev.faultline.harness.hunt.HuntedRun;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Objects on the bundled server: sound as it is, and broken by a server that forgets writes. */
 class ObjectWorkloadsTest {
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"set", "counter", "queue", "bank", "unique-ids"})
   void holdOnASoundServer(String workload) throws Exception {

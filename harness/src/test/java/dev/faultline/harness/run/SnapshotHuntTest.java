@@ -6,12 +6,14 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.hunt.HuntedRun;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers that forget their log at once, so that whoever lags behind needs a snapshot. */
 class SnapshotHuntTest {
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "raft,  a follower took a snapshot in place of its log",

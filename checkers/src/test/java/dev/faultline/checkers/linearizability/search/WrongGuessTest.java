@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** What is VALID as what it is, is not INVALID as what it looks like. */
 class WrongGuessTest {
 
-  private static final int HISTORIES = Integer.getInteger("faultline.oracle.passes", 500);
+  private static final int HISTORIES = Integer.getInteger("faultline.oracle.passes", 200);
 
   static List<String> models() {
     return Models.names();

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -20,6 +21,7 @@ class KvLoaderTest {
   private static final int REVISIONS = 1_000;
   private static final int KEYS = 20;
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void readsWhatWasWritten(long seed) throws IOException {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ class ClusterIT {
     cluster.close();
   }
 
+  @Tag("nightly")
   @Test
   void losesNothingWhenItsLeaderIsKilledNorWhenAllAre() throws Exception {
     String first = awaitLeader();

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.DisabledOnOs;
@@ -39,6 +40,7 @@ class MainIT {
     assertThat(server.output()).doesNotContain("Exception");
   }
 
+  @Tag("nightly")
   @Test
   void isLoudAboutADeviationAndEndsWithItsStandardInput() throws Exception {
     ServerProcess server =
@@ -51,6 +53,7 @@ class MainIT {
     assertThat(server.awaitExit()).isZero();
   }
 
+  @Tag("nightly")
   @Test
   @DisabledOnOs(OS.WINDOWS)
   void leavesInterruptsToItsOwner() throws Exception {

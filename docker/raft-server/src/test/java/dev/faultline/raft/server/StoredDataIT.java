@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ class StoredDataIT {
   @TempDir Path dir;
 
   /** Commit 2786554 wrote these directories, which contain only a log. */
+  @Tag("nightly")
   @Test
   void whatTheFirstReleaseStoredIsServed() throws Exception {
     assertEveryNodeServes(
@@ -35,6 +37,7 @@ class StoredDataIT {
   }
 
   /** Commit 5f38a0b8 wrote these directories, with {@code --snapshot-count 20}. */
+  @Tag("nightly")
   @Test
   void storedSnapshotsAreServed() throws Exception {
     assertEveryNodeServes(

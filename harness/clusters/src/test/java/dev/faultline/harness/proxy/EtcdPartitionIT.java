@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -117,6 +118,7 @@ class EtcdPartitionIT {
     heal();
   }
 
+  @Tag("nightly")
   @Test
   void aDeafLeaderStepsDownAndDoesNotHearOfItsSuccessor() {
     String old = awaitLeader(EtcdTrio.NODES, _ -> true);

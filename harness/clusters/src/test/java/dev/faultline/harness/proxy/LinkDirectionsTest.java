@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -203,6 +204,7 @@ class LinkDirectionsTest {
   }
 
   /** There the lower case of I has no dot, and the client of Toxiproxy writes and reads it so. */
+  @Tag("nightly")
   @Test
   void everyFaultIsPutOnAndTakenOffInTurkey() throws IOException {
     Locale before = Locale.getDefault();

@@ -36,6 +36,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -175,6 +176,7 @@ class ToxicsTest {
     assertThat(echo.received()).isEqualTo(before + 3);
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({"UPSTREAM, false", "UPSTREAM, true", "DOWNSTREAM, false", "DOWNSTREAM, true"})
   void noEndOfAConnectionPassesACut(ToxicDirection cut, boolean resets) throws IOException {

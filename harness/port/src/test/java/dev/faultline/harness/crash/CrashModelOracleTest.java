@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -282,6 +283,7 @@ class CrashModelOracleTest {
    * The oracle identifies files by their contents and directories by their inode numbers, whereas
    * the model follows their names.
    */
+  @Tag("nightly")
   @Test
   void theNamesReturnToAStateSinceTheLastChangeThatWasSynced() throws IOException {
     for (long seed = 0; seed < SEEDS; seed++) {

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -55,6 +56,7 @@ class ConcurrentReconfigurationTest {
    * 1. The fault removes a node. 2. Operators add it again, and remove another one. 3. It is
    * killed, and no majority is left that could agree on its next removal.
    */
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void aNodeThatHasLeftRunsAgainAsSoonAsItIsWanted(long seed) {

@@ -6,6 +6,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,7 @@ class DriverClassesTest {
     assertThat(DriverClasses.reason(log)).isEqualTo(why);
   }
 
+  @Tag("nightly")
   @Test
   void aDriverIsCompiledAgainWhenAClassThatItMayUseHasChanged() throws Exception {
     Path source = Files.writeString(directory.resolve("Driver.java"), "public class Driver {}");

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,6 +90,7 @@ class CollectedIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void theCollectorClosesNothing() throws Exception {
     assertThat(SimulatedProgram.run(Forgetter.class, 1, directory))

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -165,6 +166,7 @@ class DatagramsIT {
     return printed.stream().filter(line -> !line.startsWith("[")).map(Integer::valueOf).toList();
   }
 
+  @Tag("nightly")
   @Test
   void aSeedDecidesWhichAreLostAndWhichComeTwice() throws Exception {
     Map<SimulatorFault, Double> faults =

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class HashesIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void hashesDifferAndAreTheSameInEachProcessAndRun() throws Exception {
     List<String> first = SimulatedProgram.run(Tables.class, 1, made("first"));

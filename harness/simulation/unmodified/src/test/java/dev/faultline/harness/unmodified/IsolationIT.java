@@ -51,6 +51,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -295,6 +296,7 @@ class IsolationIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aMonitorThatIsTakenOutsideDecidesNothing() throws Exception {
     List<String> first = printed(Disturbed.class, "first", 1);

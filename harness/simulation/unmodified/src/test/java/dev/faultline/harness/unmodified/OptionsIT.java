@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ class OptionsIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void previewsAreThereForThoseWhoEnableThem() throws Exception {
     String classes = sum().toString();

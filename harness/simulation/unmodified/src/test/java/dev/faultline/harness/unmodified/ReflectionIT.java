@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -86,6 +87,7 @@ class ReflectionIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void classesOfLambdasHaveTheSameNamesInEachJvm() throws Exception {
     List<String> first =

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -223,6 +224,7 @@ class SharedClassesIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aThreadMayStayAwayWhileOthersServeRequests() throws Exception {
     Path racing = Files.createDirectory(directory.resolve("racing"));
@@ -268,6 +270,7 @@ class SharedClassesIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aThreadMayStayAwayBetweenTwoAccessesToAPlainField() throws Exception {
     Path absent = Files.createDirectory(directory.resolve("absent"));

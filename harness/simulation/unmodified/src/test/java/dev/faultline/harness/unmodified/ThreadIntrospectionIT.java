@@ -25,6 +25,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -233,6 +234,7 @@ class ThreadIntrospectionIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aSimulatedProcessSeesWhatAPlainJvmSees() throws Exception {
     List<String> expected = runInPlainJvm();
