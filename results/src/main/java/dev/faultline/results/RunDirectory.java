@@ -122,6 +122,11 @@ public record RunDirectory(Path path) {
     return path.resolve("plan.json");
   }
 
+  /** Returns the path of the checksums of the programs that ran. */
+  public Path checksums() {
+    return path.resolve("checksums.txt");
+  }
+
   public Path historyNdjson() {
     return path.resolve(HISTORY);
   }

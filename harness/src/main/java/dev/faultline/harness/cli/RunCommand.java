@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.run.ReplayCheck;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunRequest;
@@ -85,6 +86,7 @@ final class RunCommand extends FaultlineCommand {
       }
       List<String> remarks = new ArrayList<>(scenario.unused(given.keySet()));
       remarks.addAll(preparation.remarks());
+      ReplayCheck.warning(request, options.file).ifPresent(new RunOutput(err())::note);
       if (events == null) {
         return run(request, remarks);
       }

@@ -149,6 +149,7 @@ public final class Run {
             : ExitCode.of(verdict);
     RunReport report = new RunReport(facts, directory, history, results, verdict, code);
     try {
+      ProgramChecksums.of(request).write(directory);
       report.store();
     } catch (IOException e) {
       report =

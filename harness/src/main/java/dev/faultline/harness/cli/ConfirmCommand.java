@@ -1,0 +1,253 @@
+package dev.faultline.harness.cli;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.confirm.Confirmation;
+import dev.faultline.harness.confirm.FailureRates;
+import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.confirm.Tally;
+import dev.faultline.harness.run.ProgramChecksums;
+import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.shrink.StoredFinding;
+import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.FindingKind;
+import dev.faultline.results.JsonFiles;
+import dev.faultline.results.RunDirectory;
+import dev.faultline.results.text.ResultScreen;
+import dev.faultline.results.text.ShellCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "confirm",
+    description = {
+      "Test whether a change fixes a finding.",
+      "Runs the failing scenario with many seeds and nearby timings on the old and the new build, and compares how often they fail. Replaying the original seed is not enough, because any change to a program can turn it into a different run."
+    },
+    footer = {
+      "Examples:",
+      "  faultline confirm latest --program ./server-fixed",
+      "  faultline confirm latest --old-program ./server-before"
+    },
+    exitCodeList = {
+      "0:The finding is fixed.",
+      "1:The new build still fails, or has another violation.",
+      "2:The evidence is too weak.",
+      "4:The environment is not ready; see 'faultline doctor'.",
+      "254:Invalid option or input."
+    })
+final class ConfirmCommand extends FaultlineCommand {
+
+  private static final long PROGRESS_NANOS = Duration.ofSeconds(10).toNanos();
+
+  @Parameters(paramLabel = "RUN", description = "Directory of an INVALID run, or 'latest'.")
+  Path run = Path.of(RunDirectory.LATEST);
+
+  @Option(names = "--program", paramLabel = "FILE", description = "Executable of the new build.")
+  @Nullable String program;
+
+  @Option(names = "--image", paramLabel = "NAME", description = "Image of the new build.")
+  @Nullable String image;
+
+  @Option(
+      names = "--system",
+      paramLabel = "NAME",
+      description = "System file or version of the new build, such as zookeeper:3.9.4.")
+  @Nullable String system;
+
+  @Option(
+      names = "--plugin",
+      paramLabel = "JARS",
+      description = "Comma-separated plugin jars of the new build.")
+  @Nullable String plugin;
+
+  @Option(
+      names = "--arguments",
+      paramLabel = "ARGS",
+      description = "Arguments of the new build, which replace those of the run.")
+  @Nullable String arguments;
+
+  @Option(
+      names = "--deviation",
+      paramLabel = "NAME",
+      description = "Injected bug of the new build; '' for none.")
+  @Nullable String deviation;
+
+  @Option(
+      names = "--old-program",
+      paramLabel = "FILE",
+      description = "Executable of the old build, if the run's program was rebuilt in place.")
+  @Nullable String oldProgram;
+
+  @Option(
+      names = "--time-limit",
+      paramLabel = "TIME",
+      description = "When to stop, even if the evidence is still weak. Default: 10m.")
+  String time = "10m";
+
+  @Option(
+      names = "--runs",
+      paramLabel = "N",
+      description = "Maximum number of runs of each build. Default: 1000.")
+  int runs = 1000;
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description =
+          "Directory in which a failing run of the new build is stored, and 'latest' is looked up. Default: results/runs.")
+  Path out = HuntCommand.STANDARD_RUNS;
+
+  @Option(names = "--json", description = "Print the result as one JSON object.")
+  boolean json;
+
+  private long progressNanos = System.nanoTime();
+
+  /**
+   * The JSON output.
+   *
+   * @param oldBuild null if the old build was not available
+   * @param failure the directory of a failing run of the new build; null if there is none
+   */
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  record Document(
+      int version,
+      String verdict,
+      String reason,
+      String kind,
+      @Nullable Tally oldBuild,
+      Tally newBuild,
+      @Nullable String failure) {}
+
+  @Override
+  public Integer call() throws IOException, EnvironmentException {
+    if (runs < 1) {
+      throw mistake("--runs must be at least 1");
+    }
+    Duration limit = read("--time-limit", time, HumanDuration::parse);
+    StoredFinding finding =
+        StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
+    RunDirectory original = finding.report().directory();
+    GivenOptions recorded = GivenOptions.read(original.scenarioYaml()).with(FaultSettings.PLAN, "");
+    GivenOptions after = recorded.overlaidWith(GivenOptions.ofOptions(changes()));
+    if (finding.isSimulated()
+        && (PatchedJvmCommand.isNeededFor(finding.scenario())
+            || PatchedJvmCommand.isNeededFor(Scenario.resolve(after)))) {
+      return PatchedJvmCommand.run(spec);
+    }
+    NearbyRuns nearby = new NearbyRuns(finding.scenario(), RunSetup.readPlan(original.planJson()));
+    RunOutput output = new RunOutput(err());
+    Optional<GivenOptions> before = oldBuild(recorded, nearby, original, output);
+    output.line("confirming a fix for: " + finding.report().summary().reason());
+
+    CompletableFuture<Boolean> end = new CompletableFuture<>();
+    end.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
+    FindingKind kind = FindingKind.allIn(finding.report().results()).getFirst();
+    Confirmation confirmation = new Confirmation(kind, nearby, Optional.of(out), end);
+    try (GracefulExit unused = new GracefulExit(() -> end.complete(true))) {
+      FailureRates rates =
+          confirmation.compare(before, after, runs, soFar -> showProgress(soFar, output));
+      Optional<RunDirectory> failure = confirmation.failure().map(RunReport::directory);
+      restoreLatest(failure.orElse(original));
+      print(json ? json(rates, kind, failure) : screen(rates, failure, original, output));
+      return rates.exitCode().status();
+    }
+  }
+
+  /** Returns the options in which the new build differs from the run. */
+  private Map<ScenarioKey<?>, String> changes() {
+    Map<ScenarioKey<?>, String> changes = new LinkedHashMap<>();
+    changes.compute(ClusterSettings.PROGRAM, (key, none) -> program);
+    changes.compute(ClusterSettings.IMAGE, (key, none) -> image);
+    changes.compute(ClusterSettings.SYSTEM, (key, none) -> system);
+    changes.compute(ClusterSettings.PLUGIN, (key, none) -> plugin);
+    changes.compute(ClusterSettings.ARGUMENTS, (key, none) -> arguments);
+    changes.compute(ClusterSettings.DEVIATION, (key, none) -> deviation);
+    return changes;
+  }
+
+  /** Returns the options of the build that had the finding; empty if it has been overwritten. */
+  private Optional<GivenOptions> oldBuild(
+      GivenOptions recorded, NearbyRuns nearby, RunDirectory original, RunOutput output)
+      throws IOException {
+    GivenOptions before =
+        oldProgram == null ? recorded : recorded.with(ClusterSettings.PROGRAM, oldProgram);
+    List<String> changed;
+    Scenario first =
+        Scenario.resolve(before.overlaidWith(GivenOptions.ofOptions(nearby.options(0))));
+    try (RunSetup setup = RunSetup.of(first)) {
+      changed = ProgramChecksums.read(original).missingFrom(ProgramChecksums.of(setup.request()));
+    }
+    if (changed.isEmpty() && changes().isEmpty() && oldProgram == null) {
+      throw mistake(
+          "the run's programs have not changed; name the new build with --program, --image, --system, --plugin or --arguments");
+    }
+    if (!changed.isEmpty()) {
+      output.note(
+          oldProgram == null
+              ? changed.getFirst() + " has changed since the run, so only the new build is tested"
+              : "the run was recorded with a different " + changed.getFirst());
+    }
+    return changed.isEmpty() || oldProgram != null ? Optional.of(before) : Optional.empty();
+  }
+
+  private void showProgress(FailureRates rates, RunOutput output) {
+    if (System.nanoTime() - progressNanos >= PROGRESS_NANOS) {
+      progressNanos = System.nanoTime();
+      output.line("  " + rates.describe());
+    }
+  }
+
+  /** Runs on real clusters move {@code latest}, and most of them are deleted afterwards. */
+  private void restoreLatest(RunDirectory directory) throws IOException {
+    if (Files.isDirectory(out)
+        && Files.isSameFile(out, directory.path().toAbsolutePath().resolveSibling(""))) {
+      directory.makeLatest();
+    }
+  }
+
+  private static String json(FailureRates rates, FindingKind kind, Optional<RunDirectory> failure) {
+    return JsonFiles.text(
+        new Document(
+            1,
+            rates.exitCode().word(),
+            rates.conclusion(),
+            kind.toString(),
+            rates.before().orElse(null),
+            rates.after(),
+            failure.map(directory -> ShellCommand.portable(directory.path())).orElse(null)));
+  }
+
+  private static String screen(
+      FailureRates rates, Optional<RunDirectory> failure, RunDirectory original, RunOutput output) {
+    ResultScreen screen =
+        new ResultScreen(output.style(), rates.exitCode().word(), rates.conclusion());
+    screen.text("old build", rates.before().map(Tally::describe).orElse("not available"));
+    screen.text("new build", rates.after().describe());
+    rates
+        .after()
+        .violations()
+        .forEach((kind, count) -> screen.text("", count + " × " + FindingKind.parse(kind).title()));
+    return screen.endWith(
+        failure.isPresent() ? "report" : "original",
+        ShellCommand.portable(failure.orElse(original).reportHtml()));
+  }
+}

@@ -1,0 +1,92 @@
+package dev.faultline.harness.confirm;
+
+import dev.faultline.results.ExitCode;
+import dev.faultline.results.FindingKind;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * Decides from the runs of two builds whether the new one fixes a finding.
+ *
+ * <p>A single failure of the new build refutes the fix. Without one, the fix is confirmed only if
+ * the old build failed often enough to estimate its failure rate, and the new build passed enough
+ * runs to show that its rate is below a tenth of that estimate. After n passes and no failure, a
+ * rate above 3/n is rejected with 95 % confidence (the rule of three).
+ *
+ * @param before the runs of the build that had the finding; empty if that build is not available
+ * @param after the runs of the changed build
+ */
+public record FailureRates(Optional<Tally> before, Tally after) {
+
+  static final int MIN_OLD_RUNS = 20;
+  static final int MIN_OLD_FAILURES = 5;
+  private static final int MIN_PASSES = 60;
+  private static final int RULE_OF_THREE = 3;
+  private static final int IMPROVEMENT = 10;
+
+  /** Returns whether the old build needs more runs before its failure rate can be estimated. */
+  boolean needsOldRuns() {
+    return before
+        .filter(old -> old.runs() < MIN_OLD_RUNS || old.failed() < MIN_OLD_FAILURES)
+        .isPresent();
+  }
+
+  /** Returns the number of runs that the new build must pass, given the old runs so far. */
+  int requiredPasses() {
+    return before
+        .filter(old -> old.failed() >= MIN_OLD_FAILURES)
+        .map(old -> Math.ceilDiv(RULE_OF_THREE * IMPROVEMENT * old.runs(), old.failed()))
+        .filter(passes -> passes > MIN_PASSES)
+        .orElse(MIN_PASSES);
+  }
+
+  /** Returns VALID if the fix is confirmed, INVALID if it is refuted, and otherwise UNKNOWN. */
+  public ExitCode exitCode() {
+    if (after.failed() > 0 || newViolation().isPresent()) {
+      return ExitCode.INVALID;
+    }
+    return before.isEmpty() || needsOldRuns() || after.passed() < requiredPasses()
+        ? ExitCode.UNKNOWN
+        : ExitCode.VALID;
+  }
+
+  /** Returns a kind of violation that only the new build had. */
+  private Optional<String> newViolation() {
+    return after.violations().keySet().stream()
+        .filter(kind -> !before.orElse(Tally.EMPTY).violations().containsKey(kind))
+        .findFirst();
+  }
+
+  /** Returns the conclusion and its reason, in one sentence. */
+  public String conclusion() {
+    if (after.failed() > 0) {
+      return "Not fixed: the new build still fails";
+    }
+    if (newViolation().isPresent()) {
+      return "The finding did not recur, but the new build has another violation: "
+          + FindingKind.parse(newViolation().get()).title();
+    }
+    if (before.isEmpty()) {
+      return "Weak evidence: the new build did not fail, but the old build's failure rate is unknown; pass it with --old-program";
+    }
+    if (needsOldRuns()) {
+      return "Weak evidence: the old build must run %d times and fail %d times; shrink the run first, or raise --time-limit and --runs"
+          .formatted(MIN_OLD_RUNS, MIN_OLD_FAILURES);
+    }
+    if (after.passed() < requiredPasses()) {
+      return "Weak evidence: the new build passed %d runs, and the old build's failure rate requires %d; raise --time-limit and --runs"
+          .formatted(after.passed(), requiredPasses());
+    }
+    return String.format(
+        Locale.ROOT,
+        "Fixed: the new build fails in less than %.1f %% of these runs, with 95 %% confidence",
+        100.0 * RULE_OF_THREE / after.passed());
+  }
+
+  /** Returns a text such as {@code old: 14 of 20 runs fail; new: 0 of 60 runs fail}. */
+  public String describe() {
+    return before.map(old -> "old: " + old.describe() + "; ").orElse("")
+        + "new: "
+        + after.describe();
+  }
+}

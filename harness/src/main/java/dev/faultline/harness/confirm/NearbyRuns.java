@@ -1,0 +1,75 @@
+package dev.faultline.harness.confirm;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.simulation.Branch;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.PlanJson;
+import dev.faultline.nemeses.plan.Trigger;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.random.RandomGenerator;
+
+/**
+ * Generates variations of a run: the same workload and faults, with other random choices and
+ * slightly different timing.
+ *
+ * <p>Every variation diverges from the original at time zero. One that replayed the beginning of
+ * the original would fail far more often on the original build than on any other, whether or not
+ * the other has the bug.
+ *
+ * @param scenario the scenario of the original run
+ * @param plan its fault plan
+ */
+public record NearbyRuns(Scenario scenario, FaultPlan plan) {
+
+  /** The maximum shifts of a fault, used in turn. */
+  private static final List<Duration> SHIFTS =
+      List.of(Duration.ZERO, Duration.ofMillis(30), Duration.ofMillis(300));
+
+  /**
+   * Returns the options that turn the original into the variation {@code number}. Even numbers keep
+   * the seed, and with it the client operations and the rates of background faults.
+   */
+  public SequencedMap<ScenarioKey<?>, String> options(int number) {
+    Seed fresh = scenario.seed().fork("nearby run " + number);
+    boolean keepsSeed = number % 2 == 0;
+    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
+    options.put(Scenario.SEED, (keepsSeed ? scenario.seed() : fresh).toString());
+    if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
+      options.put(SimulatorFaultOptions.BRANCH, new Branch(Duration.ZERO, fresh).toString());
+    }
+    Duration maxShift = SHIFTS.get(number % SHIFTS.size());
+    RandomGenerator random = fresh.fork("shifts").random();
+    List<FaultStep> steps =
+        plan.steps().stream().map(step -> shift(step, maxShift, random)).toList();
+    options.put(FaultSettings.PLAN, new PlanJson().writeInLine(new FaultPlan(steps)));
+    return options;
+  }
+
+  /**
+   * Moves the start of {@code step}. A delay after an event changes by at most half, because a
+   * short delay is usually what makes the step effective.
+   */
+  private static FaultStep shift(FaultStep step, Duration maxShift, RandomGenerator random) {
+    Trigger trigger =
+        switch (step.trigger()) {
+          case Trigger.At(Duration time) -> new Trigger.At(shift(time, maxShift, random));
+          case Trigger.After(Trigger.Event event, Duration delay) ->
+              new Trigger.After(event, shift(delay, maxShift, random));
+        };
+    return new FaultStep(step.id(), trigger, step.duration(), step.fault());
+  }
+
+  private static Duration shift(Duration time, Duration maxShift, RandomGenerator random) {
+    long maxMillis = Math.min(maxShift.toMillis(), time.toMillis() / 2);
+    return time.plusMillis(random.nextLong(-maxMillis, maxMillis + 1));
+  }
+}

@@ -1,0 +1,164 @@
+package dev.faultline.harness.run;
+
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.system.SimulatedSystem;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.results.RunDirectory;
+import java.io.File;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * The SHA-256 checksums of the files that make up the system under test: its system file, the
+ * plugins, and the executables, scripts and jars on the nodes' command lines. Programs that a
+ * script starts, shared libraries and container images are not covered.
+ *
+ * <p>A seed reproduces a run only with the same programs, so a run stores their checksums, in the
+ * format of sha256sum(1).
+ *
+ * @param byFile the checksums by absolute path
+ */
+public record ProgramChecksums(SortedMap<String, String> byFile) {
+
+  private static final Pattern LINE = Pattern.compile("(\\p{XDigit}{64})  (.+)");
+  private static final Pattern PATH_LIST = Pattern.compile("[=" + File.pathSeparator + "]");
+  private static final int ID_DIGITS = 12;
+
+  public ProgramChecksums {
+    byFile = Collections.unmodifiableSortedMap(new TreeMap<>(byFile));
+  }
+
+  /** Computes the checksums of the programs that {@code request} would run now. */
+  public static ProgramChecksums of(RunRequest request) {
+    ClusterSettings cluster = request.scenario().cluster();
+    NavigableSet<Path> files = new TreeSet<>(cluster.plugins());
+    request.scenario().system().file().ifPresent(files::add);
+    boolean isLocal =
+        cluster.kind() == ClusterKind.PROCESS || cluster.kind() == ClusterKind.SIMULATED;
+    // The bundled server is part of Faultline, whose version a run records anyway.
+    boolean isBundled =
+        request.system() instanceof SimulatedSystem && cluster.options().program().isEmpty();
+    if (isLocal && !isBundled) {
+      commandWords(request.system(), cluster).forEach(word -> files.addAll(filesIn(word)));
+    }
+    SortedMap<String, String> checksums = new TreeMap<>();
+    for (Path file : files) {
+      String checksum = checksum(file);
+      if (!checksum.isEmpty()) {
+        checksums.put(file.toAbsolutePath().normalize().toString(), checksum);
+      }
+    }
+    return new ProgramChecksums(checksums);
+  }
+
+  private static NavigableSet<String> commandWords(
+      SystemUnderTest system, ClusterSettings cluster) {
+    NavigableSet<String> words = new TreeSet<>();
+    List<String> nodes = new ArrayList<>(cluster.nodeNames());
+    for (int i = 0; i < nodes.size(); i++) {
+      try {
+        words.addAll(system.process(FirstStart.nowhere(system, nodes), cluster.options()).words());
+      } catch (EnvironmentException unused) {
+        // The program is missing, which starting the run reports.
+      }
+      Collections.rotate(nodes, -1);
+    }
+    return words;
+  }
+
+  /** Returns the files that {@code word} names by absolute paths, also as a Java class path. */
+  private static List<Path> filesIn(String word) {
+    List<Path> files = new ArrayList<>();
+    for (String part : PATH_LIST.splitAsStream(word).toList()) {
+      try {
+        Path path = Path.of(part);
+        if (!path.isAbsolute() || path.startsWith("/dev") || path.startsWith("/proc")) {
+          continue; // For example, /dev/stderr may be redirected to a regular file.
+        }
+        if (path.endsWith("*")) {
+          files.addAll(MoreFiles.listFiles(path.resolveSibling("")));
+        } else {
+          files.add(path);
+        }
+      } catch (IOException | InvalidPathException unused) {
+        // The word only looks like a path.
+      }
+    }
+    return files;
+  }
+
+  /** Returns the checksum of {@code file}; empty unless it is a readable regular file. */
+  private static String checksum(Path file) {
+    try {
+      return Files.isRegularFile(file)
+          ? MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString()
+          : "";
+    } catch (IOException unused) {
+      return "";
+    }
+  }
+
+  /** Reads the checksums of a stored run. Runs of earlier releases have none. */
+  public static ProgramChecksums read(RunDirectory run) throws IOException {
+    SortedMap<String, String> checksums = new TreeMap<>();
+    if (Files.isRegularFile(run.checksums())) {
+      for (String line : Files.readAllLines(run.checksums())) {
+        Matcher entry = LINE.matcher(line);
+        if (entry.matches()) {
+          checksums.put(entry.group(2), entry.group(1));
+        }
+      }
+    }
+    return new ProgramChecksums(checksums);
+  }
+
+  /** Stores the checksums in {@code run}, unless there are none. */
+  void write(RunDirectory run) throws IOException {
+    if (!byFile.isEmpty()) {
+      Files.writeString(
+          run.checksums(),
+          byFile.entrySet().stream()
+              .map(entry -> entry.getValue() + "  " + entry.getKey() + "\n")
+              .collect(Collectors.joining()));
+    }
+  }
+
+  /**
+   * Returns the recorded files whose content is not among the {@code current} programs. A file that
+   * was only moved does not count.
+   */
+  public List<String> missingFrom(ProgramChecksums current) {
+    return byFile.keySet().stream()
+        .filter(file -> !current.byFile.containsValue(byFile.get(file)))
+        .toList();
+  }
+
+  /** Returns a short identifier of the build that does not depend on paths; empty if unknown. */
+  public String id() {
+    String all = String.join("", new TreeSet<>(byFile.values()));
+    return all.isEmpty()
+        ? ""
+        : Hashing.sha256()
+            .hashString(all, StandardCharsets.US_ASCII)
+            .toString()
+            .substring(0, ID_DIGITS);
+  }
+}

@@ -1,0 +1,87 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.results.RunDirectory;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+class ConfirmCommandTest {
+
+  private static final String BUG = "--deviation=follower-local-read";
+
+  @TempDir Path directory;
+  private Path original;
+
+  @BeforeEach
+  void findTheBug() {
+    Ran found =
+        run(
+            "run",
+            BUG,
+            "--cluster=simulated",
+            "--nodes=3",
+            "--keys=1",
+            "--faults=none",
+            "--duration=1s",
+            "--seed=1",
+            "--out=" + directory);
+    assertThat(found.status()).as(found.out()).isEqualTo(1);
+    original = latest();
+  }
+
+  private Path latest() {
+    return RunDirectory.follow(directory.resolve("latest"));
+  }
+
+  private Ran confirm(String... options) {
+    List<String> words = new ArrayList<>(List.of("confirm", "latest", "--out=" + directory));
+    words.addAll(List.of(options));
+    return run(words.toArray(String[]::new));
+  }
+
+  @Tag("nightly")
+  @Test
+  void aFixIsConfirmed() {
+    Ran confirmed = confirm("--deviation=");
+    assertThat(confirmed.out()).startsWith("VALID").contains("Fixed", "of 20 runs", "0 of 60 runs");
+    assertThat(confirmed.status()).isZero();
+    assertThat(latest()).isEqualTo(original);
+  }
+
+  @Test
+  void fewRunsAreWeakEvidence() {
+    Ran weak = confirm("--deviation=", "--runs=2");
+    assertThat(weak.out()).contains("Weak evidence");
+    assertThat(weak.status()).isEqualTo(2);
+  }
+
+  @Test
+  void aChangeThatKeepsTheBugIsRefutedWithAReproducibleRun() {
+    Ran refuted = confirm("--arguments=--entries-in-heartbeats", "--runs=4", "--json");
+    assertThat(refuted.status()).as(refuted.err()).isEqualTo(1);
+    JsonNode result = new JsonMapper().readTree(refuted.out());
+    assertThat(result.at("/oldBuild/runs").asInt()).isEqualTo(4);
+    assertThat(result.at("/newBuild/failed").asInt()).isPositive();
+    Path failure = Path.of(result.get("failure").asString());
+    assertThat(failure).isNotEqualTo(original).isEqualTo(latest());
+    Ran again = run("run", "-f", failure + "/scenario.yaml", "--out=" + directory);
+    assertThat(again.status()).as(again.err()).isEqualTo(1);
+  }
+
+  @Test
+  void anUnchangedBuildIsRefused() {
+    Ran refused = confirm();
+    assertThat(refused.err()).containsIgnoringWhitespaces("name the new build with --program");
+    assertThat(refused.status()).isEqualTo(254);
+  }
+}

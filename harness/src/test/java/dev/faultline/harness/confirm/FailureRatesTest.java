@@ -1,0 +1,89 @@
+package dev.faultline.harness.confirm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.results.ExitCode;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FailureRatesTest {
+
+  private static final String FINDING = "linearizable: stale-read";
+  private static final String CRASH = "logs: exited unasked: panic";
+
+  private static Tally tally(int runs, int failed, int crashed, int unknown) {
+    SortedMap<String, Integer> kinds = new TreeMap<>();
+    kinds.put(FINDING, failed);
+    kinds.put(CRASH, crashed);
+    kinds.values().removeIf(count -> count == 0);
+    return new Tally(runs, failed, runs - failed - crashed - unknown, kinds);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "20, 14, 60, 0, 0, VALID, Fixed",
+    "20, 14, 59, 0, 0, UNKNOWN, requires 60",
+    "20, 14, 60, 0, 1, UNKNOWN, passed 59",
+    "20, 14, 500, 1, 0, INVALID, Not fixed",
+    "50, 5, 299, 0, 0, UNKNOWN, requires 300",
+    "50, 5, 300, 0, 0, VALID, less than 1.0 %",
+    "900, 4, 1000, 0, 0, UNKNOWN, fail 5 times",
+    "19, 19, 60, 0, 0, UNKNOWN, run 20 times",
+    "0, 0, 0, 0, 0, UNKNOWN, Weak evidence"
+  })
+  void aFixNeedsOldFailuresAndEnoughNewPasses(
+      int oldRuns, int oldFailed, int runs, int failed, int unknown, ExitCode code, String text) {
+    FailureRates rates =
+        new FailureRates(
+            Optional.of(tally(oldRuns, oldFailed, 0, 0)), tally(runs, failed, 0, unknown));
+    assertThat(rates.exitCode()).isEqualTo(code);
+    assertThat(rates.conclusion()).contains(text);
+  }
+
+  @Test
+  void withoutTheOldBuildAFixCanOnlyBeRefuted() {
+    assertThat(new FailureRates(Optional.empty(), tally(900, 0, 0, 0)).exitCode())
+        .isEqualTo(ExitCode.UNKNOWN);
+    assertThat(new FailureRates(Optional.empty(), tally(9, 1, 0, 0)).exitCode())
+        .isEqualTo(ExitCode.INVALID);
+  }
+
+  @Test
+  void anotherViolationCountsOnlyIfTheOldBuildLacksIt() {
+    Tally after = tally(70, 0, 2, 1);
+    assertThat(after.describe())
+        .isEqualTo("0 of 70 runs fail, 2 with another violation, 1 inconclusive");
+    assertThat(new FailureRates(Optional.of(tally(20, 14, 1, 0)), after).exitCode())
+        .isEqualTo(ExitCode.VALID);
+    assertThat(new FailureRates(Optional.of(tally(20, 14, 0, 0)), after).exitCode())
+        .isEqualTo(ExitCode.INVALID);
+  }
+
+  /** The change halves the failure rate, as a change of timing might. */
+  @ParameterizedTest
+  @ValueSource(doubles = {0.02, 0.1, 0.3, 0.9})
+  void aBugThatOnlyBecameRarerIsAlmostNeverCalledFixed(double rate) {
+    RandomGenerator random = new SplittableRandom(1);
+    int confirmed = 0;
+    for (int trial = 0; trial < 1_000; trial++) {
+      FailureRates rates = new FailureRates(Optional.of(Tally.EMPTY), Tally.EMPTY);
+      int failed = 0;
+      for (int runs = 1; rates.needsOldRuns(); runs++) {
+        failed += random.nextDouble() < rate ? 1 : 0;
+        rates = new FailureRates(Optional.of(tally(runs, failed, 0, 0)), Tally.EMPTY);
+      }
+      int runs = rates.requiredPasses();
+      int stillFailed = (int) random.doubles(runs).filter(draw -> draw < rate / 2).count();
+      FailureRates both = new FailureRates(rates.before(), tally(runs, stillFailed, 0, 0));
+      confirmed += both.exitCode() == ExitCode.VALID ? 1 : 0;
+    }
+    assertThat(confirmed).isLessThan(5);
+  }
+}
