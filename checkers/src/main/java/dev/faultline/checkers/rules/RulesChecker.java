@@ -21,12 +21,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that every result of a rule's query satisfies the rule's condition. For each violated
  * rule, the finding shows the last correct result, the first wrong one, and the operations that
- * were open in between.
+ * were open in between. If the condition compares a list with the history ({@link Occurrences}),
+ * the finding shows the offending operation instead.
  */
 public final class RulesChecker implements Checker {
 
@@ -38,9 +40,15 @@ public final class RulesChecker implements Checker {
   private static final String REQUEST = "request";
   private static final String FIELD = "field";
 
-  /** The only kind of finding of this checker. */
+  /** The kinds of finding of this checker. */
   public enum Breach implements Finding.Kind {
-    WRONG_ANSWER("Rule violated");
+    WRONG_ANSWER("Rule violated"),
+    /** A list lacks the value of an acknowledged operation. */
+    LOST_EFFECT("Lost operation"),
+    /** A list contains the value of one operation more than once. */
+    DUPLICATE_EFFECT("Operation applied more than once"),
+    /** A list contains the value of an operation that failed. */
+    REFUSED_BUT_APPLIED("Refused operation applied");
 
     private final String title;
 
@@ -91,14 +99,23 @@ public final class RulesChecker implements Checker {
    */
   public static String describe(History history, int completion) {
     Json meta = Objects.requireNonNullElse(history.meta(completion), Json.NULL);
-    String request = Members.text(meta, REQUEST);
     String field = Members.text(meta, FIELD);
-    return "%s returned %s%s, expected %s"
+    Condition condition = condition(history, completion);
+    Json answer = history.value(completion);
+    return "%s returned %s, expected %s"
         .formatted(
-            request.isEmpty() ? "the query" : request,
-            field.isEmpty() ? "" : field + "=",
-            Condition.describeAnswer(history.value(completion)),
-            condition(history, completion));
+            request(history, completion),
+            Occurrences.parse(condition.text()).isPresent()
+                ? Counted.of(Members.elements(answer).size(), "value")
+                : (field.isEmpty() ? "" : field + "=") + Condition.describeAnswer(answer),
+            condition);
+  }
+
+  /** Returns the request or statement of the query that ended with {@code completion}. */
+  static String request(History history, int completion) {
+    String request =
+        Members.text(Objects.requireNonNullElse(history.meta(completion), Json.NULL), REQUEST);
+    return request.isEmpty() ? "the query" : request;
   }
 
   private static Condition condition(History history, int completion) {
@@ -144,10 +161,10 @@ public final class RulesChecker implements Checker {
             : reading.answers.isEmpty()
                 ? "the history checks no rule: it has no '" + EXPECT + "' operations"
                 : silent.isEmpty()
-                    ? null
+                    ? reading.unexercised()
                     : "no query succeeded for rule " + String.join(", ", silent);
     return new Judgement(
-            List.copyOf(reading.broken.values()),
+            reading.broken.values().stream().flatMap(List::stream).toList(),
             "%s held in %s"
                 .formatted(
                     Counted.of(reading.answers.size(), "rule"),
@@ -168,7 +185,10 @@ public final class RulesChecker implements Checker {
     /** The last error of each rule's query, formatted for messages. */
     private final Map<String, String> errors = new HashMap<>();
 
-    private final Map<String, Finding> broken = new LinkedHashMap<>();
+    /** The findings of each violated rule, from its first wrong result. */
+    private final Map<String, List<Finding>> broken = new LinkedHashMap<>();
+
+    private final Map<Occurrences, OccurrenceCheck> listChecks = new LinkedHashMap<>();
 
     /** The error message for an invalid condition, or null if all are valid. */
     private @Nullable String unreadable;
@@ -195,14 +215,36 @@ public final class RulesChecker implements Checker {
       }
       if (history.type(event) == EventType.OK && !broken.containsKey(rule)) {
         try {
-          Condition condition = condition(history, event);
-          if (!condition.holdsFor(history.value(event))) {
-            broken.put(rule, finding(rule, condition, event));
+          List<Finding> findings = check(rule, condition(history, event), event);
+          if (!findings.isEmpty()) {
+            broken.put(rule, findings);
           }
         } catch (IllegalArgumentException e) {
           unreadable = "the rule " + rule + " has an invalid condition: " + e.getMessage();
         }
       }
+    }
+
+    private List<Finding> check(String rule, Condition condition, int answer) {
+      Optional<Occurrences> ofList = Occurrences.parse(condition.text());
+      if (ofList.isPresent()) {
+        return listChecks
+            .computeIfAbsent(ofList.get(), each -> new OccurrenceCheck(history, each))
+            .findings(rule, answer);
+      }
+      return condition.holdsFor(history.value(answer))
+          ? List.of()
+          : List.of(finding(rule, condition, answer));
+    }
+
+    /** Returns why a condition on lists held trivially, or null if none did. */
+    @Nullable String unexercised() {
+      return listChecks.entrySet().stream()
+          .filter(each -> !each.getValue().hasAcknowledged())
+          .map(each ->
+              "no " + each.getKey().operation() + " succeeded, so there was nothing to look for")
+          .findFirst()
+          .orElse(null);
     }
 
     private Finding finding(String rule, Condition condition, int answer) {

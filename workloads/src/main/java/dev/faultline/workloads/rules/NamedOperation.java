@@ -3,6 +3,7 @@ package dev.faultline.workloads.rules;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.SyntaxException;
+import dev.faultline.checkers.rules.Occurrences;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.workloads.client.Operation;
 import java.util.Collections;
@@ -47,8 +48,20 @@ public sealed interface NamedOperation extends Operation.Other {
   /**
    * A query for the rule {@code name}. The rule holds if the result satisfies the condition {@code
    * wanted}.
+   *
+   * @param role the role whose nodes answer the query; empty for the client's own node
    */
-  record Question(String name, String wanted) implements NamedOperation {
+  record Question(String name, String wanted, String role) implements NamedOperation {
+
+    /** Creates a query for the client's own node. */
+    public Question(String name, String wanted) {
+      this(name, wanted, "");
+    }
+
+    /** Returns whether the result must be a list, rather than a single value. */
+    public boolean wantsList() {
+      return Occurrences.parse(wanted).isPresent();
+    }
 
     @Override
     public Map<String, String> arguments() {

@@ -6,10 +6,14 @@ import dev.faultline.workloads.FinalReads;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Generators;
+import dev.faultline.workloads.generator.Step;
+import dev.faultline.workloads.generator.Supply;
 import dev.faultline.workloads.rules.NamedOperation.Change;
 import dev.faultline.workloads.rules.NamedOperation.Question;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -18,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
@@ -44,19 +50,45 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
   /** The number of changes per rule query, on average. */
   private static final int CHANGES_PER_QUESTION = 4;
 
-  /** Generates random values for an argument. */
+  /** The minimum interval between queries that return a list, which grows throughout a run. */
+  private static final Duration LIST_QUERY_GAP = Duration.ofMillis(500);
+
+  /** A generator that never emits anything, and never finishes. */
+  private static final Generator IDLE =
+      new Generator() {
+        @Override
+        public Step next(Context context) {
+          return Step.Pending.untilEvent(this);
+        }
+      };
+
+  /** Generates the values of an argument. */
   @FunctionalInterface
   public interface Argument {
-    String draw(RandomGenerator random);
+
+    /** An integer that no other operation of the run has. */
+    Argument UNIQUE = (unused, serial) -> Long.toString(serial);
+
+    /** Returns the value for the operation with the unique, positive number {@code serial}. */
+    String draw(RandomGenerator random, long serial);
   }
 
   /** A type of modifying operation. Its arguments are generated at random for each invocation. */
   public record Kind(String name, Map<String, Argument> arguments) {
 
-    private Change draw(RandomGenerator random) {
+    private Change draw(RandomGenerator random, long serial) {
       Map<String, String> drawn = new LinkedHashMap<>();
-      arguments.forEach((argument, from) -> drawn.put(argument, from.draw(random)));
+      arguments.forEach((argument, from) -> drawn.put(argument, from.draw(random, serial)));
       return new Change(name, drawn);
+    }
+  }
+
+  /** Generates operations of one kind. Their serial numbers increase by {@code stride}. */
+  private record Changes(Kind kind, long serial, int stride) implements Supply {
+    @Override
+    public Draw draw(Context context, int thread) {
+      return new Draw(
+          kind.draw(context.random(), serial), new Changes(kind, serial + stride, stride));
     }
   }
 
@@ -65,11 +97,14 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
    *
    * @param condition the condition that every result must satisfy
    * @param always whether the rule must hold at all times, or only after the system has recovered
+   * @param within how long the recovered system is left idle before the rule's final query
+   * @param role the role whose nodes answer the query; empty for those that get the clients
    */
-  public record Rule(String name, Condition condition, boolean always) {
+  public record Rule(
+      String name, Condition condition, boolean always, Duration within, String role) {
 
     private Question question() {
-      return new Question(name, condition.text());
+      return new Question(name, condition.text(), role);
     }
   }
 
@@ -100,7 +135,10 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
 
   @Override
   public Optional<Operation> probe() {
-    return rules.stream().<Operation>map(Rule::question).findFirst();
+    return rules.stream()
+        .filter(rule -> rule.role().isEmpty())
+        .<Operation>map(Rule::question)
+        .findFirst();
   }
 
   @Override
@@ -109,11 +147,12 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
     List<Generator> parts = new ArrayList<>();
     List<Integer> weights = new ArrayList<>();
     for (Kind change : changes) {
-      parts.add(Generators.draw(context -> change.draw(context.random())));
+      parts.add(new Changes(change, parts.size() + 1, changes.size()));
       weights.add(CHANGES_PER_QUESTION * Math.max(1, asked.size()));
     }
     for (Rule rule : asked) {
-      parts.add(Generators.draw(unused -> rule.question()));
+      Generator queries = Generators.draw(unused -> rule.question());
+      parts.add(rule.question().wantsList() ? queries.delay(LIST_QUERY_GAP) : queries);
       weights.add(Math.max(1, changes.size()));
     }
     return Generators.mix(
@@ -122,6 +161,15 @@ public record RulesWorkload(List<Kind> changes, List<Rule> rules) implements Wor
 
   @Override
   public Generator finalPhase(List<String> nodes, Collection<String> keys) {
-    return FinalReads.throughEach(nodes.size(), rules.stream().map(Rule::question).toList());
+    SortedMap<Duration, List<Question>> byDelay = new TreeMap<>();
+    for (Rule rule : rules) {
+      byDelay.computeIfAbsent(rule.within(), unused -> new ArrayList<>()).add(rule.question());
+    }
+    List<Generator> parts = new ArrayList<>();
+    byDelay.forEach((delay, questions) -> {
+      Generator queries = FinalReads.throughEach(nodes.size(), questions);
+      parts.add(delay.isZero() ? queries : Generators.sequence(IDLE.timeLimit(delay), queries));
+    });
+    return parts.size() == 1 ? parts.getFirst() : Generators.any(parts.toArray(Generator[]::new));
   }
 }

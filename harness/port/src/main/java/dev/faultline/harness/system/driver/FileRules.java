@@ -1,10 +1,13 @@
 package dev.faultline.harness.system.driver;
 
 import dev.faultline.checkers.rules.Condition;
+import dev.faultline.checkers.rules.Occurrences;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.rules.NamedOperation;
@@ -12,6 +15,7 @@ import dev.faultline.workloads.rules.RulesWorkload;
 import dev.faultline.workloads.rules.RulesWorkload.Argument;
 import dev.faultline.workloads.rules.RulesWorkload.Kind;
 import dev.faultline.workloads.rules.RulesWorkload.Rule;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The custom operations and rules (invariants) that a {@linkplain
@@ -56,6 +61,16 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
 
   private static final String ALWAYS = "always";
   private static final String RECOVERED = "recovered";
+  private static final String EVENTUALLY = "eventually";
+  private static final String WITHIN = "within";
+  private static final Duration DEFAULT_WITHIN = Duration.ofSeconds(10);
+
+  /** Together with the final queries, this must fit into the time limit of the final phase. */
+  private static final Duration MAX_WITHIN = Duration.ofSeconds(30);
+
+  /** Matches what is meant to be a condition on {@link Occurrences}. */
+  private static final Pattern LIKE_OCCURRENCES =
+      Pattern.compile("\\s*each\\s+\\S+\\.\\S.*|.*\\b(exactly|least|most)[ -]once\\b.*");
 
   /**
    * The definition of one operation or rule.
@@ -134,7 +149,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
       Map<String, Argument> arguments = new LinkedHashMap<>();
       for (Map.Entry<String, YamlNode.Entry> argument :
           operation.within("arguments", List.of()).entries().entrySet()) {
-        arguments.put(argument.getKey(), argument(argument.getValue().value()));
+        arguments.put(argument.getKey(), argument(argument.getValue()));
       }
       put(commands, declared, operation, "do", List.copyOf(arguments.keySet()));
       kinds.add(new Kind(declared.getKey(), arguments));
@@ -143,27 +158,91 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     for (Map.Entry<String, YamlNode.Entry> declared :
         system.within(RULES_KEY, List.of()).entries().entrySet()) {
       YamlNode.Mapping rule =
-          declared.getValue().value().mapping("a rule", List.of("ask", "value", ALWAYS, RECOVERED));
+          declared
+              .getValue()
+              .value()
+              .mapping("a rule", List.of("ask", "value", ALWAYS, RECOVERED, EVENTUALLY, WITHIN));
       put(commands, declared, rule, "ask", List.of());
-      Optional<YamlNode.Text> always = rule.text(ALWAYS);
-      if (always.isPresent() && rule.text(RECOVERED).isPresent()) {
-        throw rule.wrong(
-            "a rule cannot have both 'always' and 'recovered'; write two rules instead");
-      }
-      rules.add(
-          new Rule(
-              declared.getKey(),
-              condition(
-                  always.isPresent()
-                      ? always.get()
-                      : rule.required(
-                          RECOVERED, "add the expected result under 'always' or 'recovered'")),
-              always.isPresent()));
+      rules.add(rule(declared.getKey(), rule, kinds));
     }
     if (rules.isEmpty() && !kinds.isEmpty()) {
       throw system.wrong("'operations' requires 'rules'; add at least one rule to check");
     }
     return new FileRules(new RulesWorkload(kinds, rules), commands);
+  }
+
+  private static Rule rule(String name, YamlNode.Mapping rule, List<Kind> kinds) {
+    List<String> modes =
+        Stream.of(ALWAYS, RECOVERED, EVENTUALLY).filter(key -> rule.text(key).isPresent()).toList();
+    if (modes.size() > 1) {
+      throw rule.wrong(
+          "a rule cannot have both '%s' and '%s'; write two rules instead"
+              .formatted(modes.get(0), modes.get(1)));
+    }
+    String mode = modes.isEmpty() ? RECOVERED : modes.getFirst();
+    YamlNode.Text condition =
+        rule.required(mode, "add the expected result under 'always', 'recovered' or 'eventually'");
+    checkOccurrences(condition, kinds);
+    Optional<YamlNode.Text> within = rule.text(WITHIN);
+    if (within.isPresent() && !mode.equals(EVENTUALLY)) {
+      throw within.get().wrong("'within' requires 'eventually'");
+    }
+    return new Rule(
+        name,
+        condition(condition),
+        mode.equals(ALWAYS),
+        mode.equals(EVENTUALLY)
+            ? within.map(FileRules::within).orElse(DEFAULT_WITHIN)
+            : Duration.ZERO,
+        "");
+  }
+
+  private static Duration within(YamlNode.Text text) {
+    Duration within;
+    try {
+      within = HumanDuration.parse(text.value());
+    } catch (PlanException e) {
+      throw text.wrong(String.valueOf(e.getMessage()));
+    }
+    if (within.compareTo(MAX_WITHIN) > 0) {
+      throw text.wrong("'within' must be at most " + HumanDuration.format(MAX_WITHIN));
+    }
+    return within;
+  }
+
+  /** Requires that a condition on a list names a unique argument of a declared operation. */
+  private static void checkOccurrences(YamlNode.Text text, List<Kind> kinds) {
+    Occurrences condition = Occurrences.parse(text.value()).orElse(null);
+    if (condition == null) {
+      if (!kinds.isEmpty()
+          && LIKE_OCCURRENCES.matcher(text.value()).matches()
+          && text.value().strip().contains(" ")) {
+        throw text.wrong(
+            "'%s' is not a valid condition; write  each OPERATION.ARGUMENT exactly once, or 'at least once' or 'at most once'"
+                .formatted(text.value()));
+      }
+      return;
+    }
+    List<String> unique = new ArrayList<>();
+    for (Kind kind : kinds) {
+      kind.arguments()
+          .forEach((name, argument) -> {
+            if (argument.equals(Argument.UNIQUE)) {
+              unique.add(kind.name() + "." + name);
+            }
+          });
+    }
+    String named = condition.operation() + "." + condition.argument();
+    if (!unique.contains(named)) {
+      String hint = NearestName.hint(named, unique);
+      throw text.wrong(
+          "'%s' is not a unique argument of an operation%s"
+              .formatted(
+                  named,
+                  hint.isEmpty()
+                      ? "; declare it as  arguments: {" + condition.argument() + ": unique}"
+                      : hint));
+    }
   }
 
   private static void put(
@@ -198,10 +277,11 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
   }
 
   /**
-   * Parses an argument: a range such as {@code 1..5}, a list to choose from at random, or a
-   * constant.
+   * Parses an argument: a range such as {@code 1..5}, a list to choose from at random, the unquoted
+   * word {@code unique}, or a constant.
    */
-  private static Argument argument(YamlNode declared) {
+  private static Argument argument(YamlNode.Entry entry) {
+    YamlNode declared = entry.value();
     if (declared instanceof YamlNode.Items(String where, List<YamlNode> items)) {
       List<String> among = new ArrayList<>();
       for (YamlNode item : items) {
@@ -213,21 +293,24 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
       if (among.isEmpty()) {
         throw new UserError(where, "this argument has no values; add at least one");
       }
-      return random -> among.get(random.nextInt(among.size()));
+      return (random, unused) -> among.get(random.nextInt(among.size()));
     }
     if (!(declared instanceof YamlNode.Text text)) {
       throw declared.wrong("an argument must be a range such as 1..5, a list, or a single value");
     }
+    if (text.value().equals("unique") && entry.style() == YamlNode.Style.PLAIN) {
+      return Argument.UNIQUE;
+    }
     Matcher range = RANGE.matcher(text.value());
     if (!range.matches()) {
-      return unused -> text.value();
+      return (unused, unused2) -> text.value();
     }
     long least = Long.parseLong(range.group(1));
     long most = Long.parseLong(range.group(2));
     if (most < least) {
       throw text.wrong("the range '" + text.value() + "' is empty; put the smaller number first");
     }
-    return random -> Long.toString(random.nextLong(least, most + 1));
+    return (random, unused) -> Long.toString(random.nextLong(least, most + 1));
   }
 
   /** Returns the workload, or empty if the file defines no rules. */

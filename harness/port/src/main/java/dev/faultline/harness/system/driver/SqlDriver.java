@@ -440,7 +440,11 @@ public record SqlDriver(
       for (Statement each : Objects.requireNonNull(own.get(operation.name()), operation.name())) {
         try (PreparedStatement statement = each.with(database, operation.arguments())) {
           if (statement.execute()) {
-            answer = first(statement.getResultSet());
+            ResultSet rows = statement.getResultSet();
+            answer =
+                operation instanceof NamedOperation.Question question && question.wantsList()
+                    ? firstColumn(rows)
+                    : first(rows);
             query = each.sql();
           } else if (statement.getUpdateCount() == 0 && each.countsRows()) {
             return BlockingClients.ended(
@@ -459,6 +463,14 @@ public record SqlDriver(
     private static Json first(ResultSet rows) throws SQLException {
       String text = rows.next() ? rows.getString(1) : null;
       return text == null ? Json.NULL : NamedOperation.plain(text);
+    }
+
+    private static Json firstColumn(ResultSet rows) throws SQLException {
+      List<Json> values = new ArrayList<>();
+      while (rows.next()) {
+        values.add(Texts.number(rows.getString(1)));
+      }
+      return new Json.Array(values);
     }
 
     @Override

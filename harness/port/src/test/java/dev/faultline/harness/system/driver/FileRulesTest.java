@@ -51,6 +51,7 @@ class FileRulesTest {
       rules:
         no-debts: {ask: select min(balance) from account, always: ">= 0"}
         total: {ask: select sum(balance) from account, recovered: 10}
+        ids: {ask: select id from account order by id, eventually: 1}
       """;
 
   @TempDir Path directory;
@@ -71,6 +72,10 @@ class FileRulesTest {
           .as("the second account has 4, so that the first gets nothing")
           .isInstanceOfSatisfying(
               Outcome.Fail.class, refused -> assertThat(refused.error().definite()).isTrue());
+      assertThat(invoke(client, new Question("ids", "each open.id exactly once")))
+          .isInstanceOfSatisfying(
+              Outcome.Ok.class,
+              ok -> assertThat(ok.value()).isEqualTo(Json.array(Json.of(1), Json.of(2))));
       assertThat(invoke(client, new Question("total", "10"))).isEqualTo(ok("10", "sum"));
     }
   }
@@ -117,13 +122,19 @@ class FileRulesTest {
         "rules: {a: {always: 1}}|is missing: add the SQL statement",
         "rules: {a: {ask: select 1, always: '> x'}}|needs a number after '>'",
         "rules: {read: {ask: select 1, always: 1}}|is reserved or already in use",
+        "rules: {a: {ask: x, always: 1, within: 1s}}|'within' requires 'eventually'",
+        "rules: {a: {ask: x, eventually: 1, within: 5m}}|must be at most 30s",
+        "rules: {a: {ask: x, always: each b.id exactly once}}|'b.id' is not a unique argument",
+        "operations: {b: {do: x, arguments: {id: 'unique'}}}\\nrules: {a: {ask: x, always: each b.id at most once}}|is not a unique argument",
+        "operations: {b: {do: x, arguments: {id: unique}}}\\nrules: {a: {ask: x, always: b.id exactly once}}|write  each OPERATION.ARGUMENT",
         "operations: {a: {do: select 1}}|requires 'rules'",
         "operations: {a: {do: x, arguments: {n: 5..1}}}|put the smaller number first",
         "operations: {a: {doo: x}}|unknown key 'doo'; did you mean 'do'?",
         "rules: {a: {ask: select 1, always: => 0}}|'=> 0' has an invalid operator; use one of = != <",
       })
   void saysWhatIsWrong(String text, String message) {
-    assertThatThrownBy(() -> read("name: db\nprogram: sh\npeers: direct\n" + text + "\n"))
+    assertThatThrownBy(
+            () -> read("name: db\nprogram: sh\npeers: direct\n" + text.replace("\\n", "\n") + "\n"))
         .isInstanceOf(UserError.class)
         .hasMessageContaining(message);
   }

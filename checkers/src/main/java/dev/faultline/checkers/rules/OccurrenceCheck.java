@@ -1,0 +1,183 @@
+package dev.faultline.checkers.rules;
+
+import dev.faultline.checkers.About;
+import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.rules.RulesChecker.Breach;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Checks lists against the operations of a history, for one {@link Occurrences} condition.
+ *
+ * <p>An operation takes effect at most once: never if it failed, before its completion if it
+ * succeeded, and at any later time or never if its outcome is unknown. A query sees each value at
+ * some time between its invocation and its completion; it need not read a snapshot. Each list is
+ * checked on its own. Values that no earlier operation has used are ignored, because they may be
+ * initial data.
+ */
+final class OccurrenceCheck {
+
+  private static final int MAX_OTHERS_NAMED = 5;
+
+  /** A value that a list contains too often or too rarely. */
+  private record Offender(Breach kind, String value, int invocation, int count) {}
+
+  private final History history;
+  private final Witness witness;
+  private final Occurrences condition;
+
+  /** The invocation of each value's operation, in the order of the history. */
+  private final Map<String, Integer> invocations = new LinkedHashMap<>();
+
+  /**
+   * Indexes the operations.
+   *
+   * @throws IllegalArgumentException if an operation lacks the argument, or two share a value
+   */
+  OccurrenceCheck(History history, Occurrences condition) {
+    this.history = history;
+    this.witness = new Witness(history);
+    this.condition = condition;
+    for (int event = 0; event < history.size(); event++) {
+      if (history.type(event) == EventType.INVOKE
+          && history.process(event) != Event.NEMESIS
+          && history.f(event).equals(condition.operation())) {
+        Json value = Members.member(history.value(event), condition.argument());
+        if (value instanceof Json.Null
+            || invocations.put(Condition.describeAnswer(value), event) != null) {
+          throw new IllegalArgumentException(
+              "%s #%d has no unique '%s'"
+                  .formatted(condition.operation(), history.place(event), condition.argument()));
+        }
+      }
+    }
+  }
+
+  /** Returns whether any of the operations succeeded, without which a list shows nothing. */
+  boolean hasAcknowledged() {
+    return invocations.values().stream().anyMatch(each -> outcome(each) == EventType.OK);
+  }
+
+  /**
+   * Returns one finding for each kind of violation in the list that a query returned. It names the
+   * earliest offending operation.
+   *
+   * @param answer the completion of the query
+   * @throws IllegalArgumentException if its result is not a list
+   */
+  List<Finding> findings(String rule, int answer) {
+    Map<Breach, List<Offender>> byKind = new LinkedHashMap<>();
+    for (Offender offender : offenders(answer)) {
+      byKind.computeIfAbsent(offender.kind(), unused -> new ArrayList<>()).add(offender);
+    }
+    return byKind.values().stream().map(alike -> finding(rule, answer, alike)).toList();
+  }
+
+  private List<Offender> offenders(int answer) {
+    if (!(history.value(answer) instanceof Json.Array(List<Json> list))) {
+      throw new IllegalArgumentException("the result at " + witness.at(answer) + " is not a list");
+    }
+    Map<String, Integer> counts = new HashMap<>();
+    list.forEach(element -> counts.merge(Condition.describeAnswer(element), 1, Integer::sum));
+    int asked = history.counterpart(answer);
+    List<Offender> offenders = new ArrayList<>();
+    for (Map.Entry<String, Integer> operation : invocations.entrySet()) {
+      int invocation = operation.getValue();
+      if (invocation > answer) {
+        break;
+      }
+      int count = counts.getOrDefault(operation.getKey(), 0);
+      EventType outcome = outcome(invocation);
+      Breach kind = null;
+      if (count > 0 && outcome == EventType.FAIL) {
+        kind = Breach.REFUSED_BUT_APPLIED;
+      } else if (count > 1 && condition.forbidsDuplicates()) {
+        kind = Breach.DUPLICATE_EFFECT;
+      } else if (count == 0
+          && condition.forbidsLoss()
+          && outcome == EventType.OK
+          && history.counterpart(invocation) < asked) {
+        kind = Breach.LOST_EFFECT;
+      }
+      if (kind != null) {
+        offenders.add(new Offender(kind, operation.getKey(), invocation, count));
+      }
+    }
+    return offenders;
+  }
+
+  private EventType outcome(int invocation) {
+    int completion = history.counterpart(invocation);
+    return completion < 0 ? EventType.INFO : history.type(completion);
+  }
+
+  private Finding finding(String rule, int answer, List<Offender> offenders) {
+    Offender first = offenders.getFirst();
+    int invocation = first.invocation();
+    int completion = history.counterpart(invocation);
+    String fate =
+        switch (outcome(invocation)) {
+          case OK -> "was acknowledged at " + witness.at(completion);
+          case FAIL -> "was refused at " + witness.at(completion);
+          case INFO, INVOKE -> "was sent once at " + witness.at(invocation);
+        };
+    String seen =
+        switch (first.count()) {
+          case 0 -> "did not return it";
+          case 1 -> "returned it";
+          case 2 -> "returned it twice";
+          default -> "returned it " + first.count() + " times";
+        };
+    String sentence =
+        "%s with %s=%s %s, but %s %s at %s (rule %s)"
+            .formatted(
+                condition.operation(),
+                condition.argument(),
+                first.value(),
+                fate,
+                RulesChecker.request(history, answer),
+                seen,
+                witness.at(answer),
+                rule);
+    return witness
+        .finding(first.kind(), rule, first.kind().headline(sentence), invocation, answer)
+        .withLines(others(offenders.subList(1, offenders.size())))
+        .with(
+            About.NOTHING
+                .withWhich(rule)
+                .withValue(
+                    condition.argument(),
+                    Members.member(history.value(invocation), condition.argument())));
+  }
+
+  private List<String> others(List<Offender> others) {
+    if (others.isEmpty()) {
+      return List.of();
+    }
+    String named =
+        others.stream()
+            .limit(MAX_OTHERS_NAMED)
+            .map(other ->
+                "%s=%s (#%d)"
+                    .formatted(
+                        condition.argument(), other.value(), history.place(other.invocation())))
+            .collect(Collectors.joining(", "));
+    return List.of(
+        "The same result shows this for %s: %s%s"
+            .formatted(
+                Counted.of(others.size(), "more operation"),
+                named,
+                others.size() > MAX_OTHERS_NAMED ? ", ..." : "."));
+  }
+}

@@ -1,0 +1,34 @@
+package dev.faultline.checkers.rules;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A condition that compares a query's result, a list, with the history. It is written as {@code
+ * each order.id exactly once}, or with {@code at least once} or {@code at most once}.
+ *
+ * @param operation the function name of the operations concerned
+ * @param argument their argument that the list consists of; no two of them may have the same value
+ * @param forbidsLoss whether the list must contain the value of every acknowledged operation
+ * @param forbidsDuplicates whether it must not contain a value twice
+ */
+public record Occurrences(
+    String operation, String argument, boolean forbidsLoss, boolean forbidsDuplicates) {
+
+  private static final Pattern FORM =
+      Pattern.compile("\\s*each\\s+(\\S+)\\.([^\\s.]+)\\s+(exactly|at least|at most) once\\s*");
+
+  /** Parses {@code condition}. Returns empty if it has another form. */
+  public static Optional<Occurrences> parse(String condition) {
+    Matcher parts = FORM.matcher(condition);
+    return parts.matches()
+        ? Optional.of(
+            new Occurrences(
+                parts.group(1),
+                parts.group(2),
+                !parts.group(3).equals("at most"),
+                !parts.group(3).equals("at least")))
+        : Optional.empty();
+  }
+}

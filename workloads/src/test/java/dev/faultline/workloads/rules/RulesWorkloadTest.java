@@ -1,0 +1,64 @@
+package dev.faultline.workloads.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.rules.Condition;
+import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.GeneratorSimulation;
+import dev.faultline.workloads.generator.GeneratorSimulation.Performed;
+import dev.faultline.workloads.rules.RulesWorkload.Argument;
+import dev.faultline.workloads.rules.RulesWorkload.Kind;
+import dev.faultline.workloads.rules.RulesWorkload.Rule;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+
+class RulesWorkloadTest {
+
+  private static final Condition ONCE = new Condition("each order.id exactly once");
+
+  private final RulesWorkload workload =
+      new RulesWorkload(
+          List.of(
+              new Kind("order", Map.of("id", Argument.UNIQUE)),
+              new Kind("refund", Map.of("id", Argument.UNIQUE))),
+          List.of(
+              new Rule("late", ONCE, false, Duration.ofSeconds(7), "db"),
+              new Rule("stored", ONCE, true, Duration.ZERO, "")));
+
+  private static List<Performed> run(Generator generator) {
+    return new GeneratorSimulation(
+            4, new SplittableRandom(1), GeneratorSimulation.answeringAfter(1_000_000))
+        .run(generator);
+  }
+
+  @Test
+  void uniqueValuesDifferAcrossOperationsAndListsAreRequestedRarely() {
+    List<Performed> performed =
+        run(workload.mainPhase(List.of("n1"), 4).stagger(200).timeLimit(Duration.ofSeconds(5)));
+
+    assertThat(performed)
+        .filteredOn(each -> !each.operation().isReadOnly())
+        .map(each -> each.operation().value())
+        .hasSizeGreaterThan(800)
+        .doesNotHaveDuplicates();
+    assertThat(performed).filteredOn(each -> each.operation().isReadOnly()).hasSizeBetween(5, 10);
+  }
+
+  @Test
+  void anEventualRuleIsQueriedOnlyAfterItsTime() {
+    assertThat(run(workload.finalPhase(List.of("n1"), List.of())))
+        .map(each ->
+            each.operation().key()
+                + " at "
+                + Duration.ofNanos(each.invocation().timeNanos()).toSeconds())
+        .containsExactly("stored at 0", "late at 7");
+  }
+
+  @Test
+  void aQueryToAnotherRoleDoesNotProbeTheClientsNodes() {
+    assertThat(workload.probe()).contains(new NamedOperation.Question("stored", ONCE.text()));
+  }
+}
