@@ -250,7 +250,10 @@ record Template(String text, Map<String, String> known) {
     return word(node, options, ",");
   }
 
-  /** Like {@link #word(NodeAddresses, SystemOptions)}, with {@code between} in address lists. */
+  /**
+   * Like {@link #word(NodeAddresses, SystemOptions)}, with {@code between} in address lists. Quoted
+   * addresses in brackets form a JSON array, and always have commas.
+   */
   ShellWord word(NodeAddresses node, SystemOptions options, String between) {
     ShellWord word = new ShellWord();
     int end = 0;
@@ -265,6 +268,10 @@ record Template(String text, Map<String, String> known) {
         word.addValue(value(name, node, options));
       } else {
         String separator = "";
+        boolean isJsonArray =
+            form.matches(":\".*\"")
+                && text.substring(0, braces.start()).stripTrailing().endsWith("[")
+                && text.substring(end).stripLeading().startsWith("]");
         for (Map.Entry<String, InetSocketAddress> entry : addresses(name, node).entrySet()) {
           word.addLiteral(separator);
           int position =
@@ -272,7 +279,7 @@ record Template(String text, Map<String, String> known) {
                       .indexOf(entry.getKey())
                   + 1;
           addForm(word, form.substring(1), node, entry.getKey(), position, entry.getValue());
-          separator = between;
+          separator = isJsonArray ? "," : between;
         }
       }
     }

@@ -186,6 +186,7 @@ class SystemFileTest {
             arguments: ["{version}", "{election.port}"]
             files:
               id: "{index}"
+              join.json: '[ {others:"HOST:ELECTION"} ]'
               conf/db.cfg: |
                 port={client.port}
                 {cluster:server.INDEX=HOST:PORT:ELECTION}
@@ -198,6 +199,7 @@ class SystemFileTest {
     assertThat(system.files(node, SystemOptions.STANDARD))
         .containsExactly(
             Map.entry("id", "2"),
+            Map.entry("join.json", "[ \"127.0.0.1:7001\",\"127.0.0.1:7003\" ]"),
             Map.entry(
                 "conf/db.cfg",
                 """
