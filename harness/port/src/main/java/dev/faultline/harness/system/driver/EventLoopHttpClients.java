@@ -124,13 +124,7 @@ final class EventLoopHttpClients implements ClientFactory {
     }
 
     private void send() {
-      pending =
-          http.send(
-              call.request().method(),
-              call.uri(),
-              driver.headersOf(call.request()),
-              call.body(),
-              timeout);
+      pending = http.send(call.method(), call.uri(), call.headers(), call.body(), timeout);
       var unused =
           pending.whenComplete((answer, failure) -> {
             if (failure == null) {
@@ -149,7 +143,9 @@ final class EventLoopHttpClients implements ClientFactory {
         if (result.isPresent()) {
           outcome.complete(result.get());
         } else {
-          redirectedTo = RedirectTargets.nodeAt(call.uri(), endpoints);
+          if (call.wasRedirected()) {
+            redirectedTo = RedirectTargets.nodeAt(call.uri(), endpoints);
+          }
           send();
         }
       } catch (IllegalArgumentException e) { // The redirect's location is invalid.
@@ -160,7 +156,10 @@ final class EventLoopHttpClients implements ClientFactory {
     }
 
     private void end(OperationError error) {
-      outcome.complete(BlockingClients.ended(operation, error));
+      outcome.complete(
+          call.readsVersion()
+              ? new Outcome.Fail(new OperationError(error.code(), error.message(), true))
+              : BlockingClients.ended(operation, error));
     }
   }
 }

@@ -9,4 +9,12 @@ public record HttpAnswer(int statusCode, HttpHeaders headers, String body) {
   static HttpAnswer of(HttpResponse<String> response) {
     return new HttpAnswer(response.statusCode(), response.headers(), response.body());
   }
+
+  /**
+   * Returns whether the status is 2xx, except for 202 (Accepted) and 207 (Multi-Status), whose
+   * outcome is unknown.
+   */
+  boolean isSuccess() {
+    return statusCode / 100 == 2 && statusCode != 202 && statusCode != 207;
+  }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.base.Ascii;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.YamlNode;
@@ -7,10 +8,12 @@ import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.blocking.Texts;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.rules.NamedOperation;
 import java.net.http.HttpHeaders;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -19,54 +22,52 @@ import tools.jackson.databind.json.JsonMapper;
  * Maps a service's HTTP responses to operation outcomes. After an error status that is not listed
  * here, the outcome of a write is unknown.
  *
- * @param missing the statuses that mean the key does not exist; {@link #ABSENT} stands for a
- *     successful response whose JSON lacks the value
- * @param refused the statuses that mean a compare-and-set found a different value
- * @param failed the statuses that mean the request had no effect and never will
+ * @param missing the responses that mean the key does not exist
+ * @param absentIsMissing whether a successful response whose JSON lacks the value means the same
+ * @param refused the responses that mean a compare-and-set found a different value
+ * @param failed the responses that mean the request had no effect and never will
  * @param value a JSON pointer to the value in a response; empty if the whole body is the value
+ * @param version the location of a key's version in the response to a read: a JSON pointer or the
+ *     name of a header; empty if compare-and-set compares values
  */
-record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> failed, String value) {
+record HttpAnswers(
+    HttpStatuses missing,
+    boolean absentIsMissing,
+    HttpStatuses refused,
+    HttpStatuses failed,
+    String value,
+    String version) {
 
   private static final JsonMapper JSON = new JsonMapper();
-
-  private static final int ABSENT = 0;
-  private static final String ABSENT_WORD = "absent";
-
+  private static final String ABSENT = "absent";
   private static final int NO_CONTENT = 204;
 
-  /** Success statuses with an unknown outcome: 202 (Accepted) and 207 (Multi-Status). */
-  private static final Set<Integer> OPEN = new LinkedHashSet<>(List.of(202, 207));
+  /** The step of a JSON pointer that stands for every element of an array. */
+  private static final Pattern EVERY_ELEMENT = Pattern.compile("/\\*(?=/|$)");
 
   /** Reads the system file's keys that describe responses. */
   static HttpAnswers read(YamlNode.Mapping keys) {
     return new HttpAnswers(
-        statuses(keys, "missing", Set.of(404)),
-        statuses(keys, "refused", new LinkedHashSet<>(List.of(409, 412))),
-        statuses(keys, "failed", Set.of()),
-        keys.text("value").map(YamlNode.Text::value).orElse(""));
+        statuses(keys, "missing", 404),
+        keys.list("missing").stream().anyMatch(text -> text.value().equals(ABSENT)),
+        statuses(keys, "refused", 409, 412),
+        statuses(keys, "failed"),
+        keys.text("value").map(YamlNode.Text::value).orElse(""),
+        keys.text("version").map(YamlNode.Text::value).orElse(""));
   }
 
-  private static Set<Integer> statuses(YamlNode.Mapping keys, String key, Set<Integer> standard) {
-    if (keys.value(key).isEmpty()) {
-      return standard;
-    }
-    Set<Integer> statuses = new LinkedHashSet<>();
-    for (YamlNode.Text text : keys.list(key)) {
-      if (key.equals("missing") && text.value().equals(ABSENT_WORD)) {
-        statuses.add(ABSENT);
-      } else if (text.value().matches("[1-5]\\d\\d")) {
-        statuses.add(Integer.valueOf(text.value()));
-      } else {
-        throw text.wrong(
-            "'" + text.value() + "' is not an HTTP status code; use a number such as 503");
-      }
-    }
-    return statuses;
+  private static HttpStatuses statuses(YamlNode.Mapping keys, String key, int... standard) {
+    return keys.value(key).isEmpty()
+        ? HttpStatuses.of(standard)
+        : HttpStatuses.parse(
+            keys.list(key).stream()
+                .filter(text -> !(key.equals("missing") && text.value().equals(ABSENT)))
+                .toList());
   }
 
   /** Returns a copy that finds the value at another JSON pointer. */
   HttpAnswers at(String pointer) {
-    return new HttpAnswers(missing, refused, failed, pointer);
+    return new HttpAnswers(missing, absentIsMissing, refused, failed, pointer, version);
   }
 
   static boolean isRedirect(int status) {
@@ -78,22 +79,78 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
    * string.
    */
   Outcome outcome(Operation operation, HttpAnswer answer) {
-    int status = answer.statusCode();
-    if (status / 100 == 2 && !OPEN.contains(status)) {
-      return operation.isReadOnly() ? valueRead(answer) : new Outcome.Ok(operation.value(), null);
-    }
-    if (missing.contains(status) && operation.isReadOnly()) {
+    boolean wantsList =
+        operation instanceof NamedOperation.Question question && question.wantsList();
+    if (missing.contains(answer) && operation.isReadOnly() && !wantsList) {
       return new Outcome.Ok(Json.NULL, null);
     }
-    boolean compared =
-        operation instanceof Operation.CompareAndSet
-            && (refused.contains(status) || missing.contains(status));
-    String message = "HTTP " + status + " " + firstLine(answer.body());
-    return compared
-        ? new Outcome.Fail(new OperationError(OperationError.COMPARE_FAILED, message.strip(), true))
-        : BlockingClients.ended(
-            operation,
-            new OperationError("http-" + status, message.strip(), failed.contains(status)));
+    String message = ("HTTP " + answer.statusCode() + " " + firstLine(answer.body())).strip();
+    if (operation instanceof Operation.CompareAndSet
+        && (refused.contains(answer) || missing.contains(answer))) {
+      // A key with another version may have been set to the expected value again.
+      String code = version.isEmpty() ? OperationError.COMPARE_FAILED : "version-changed";
+      return new Outcome.Fail(new OperationError(code, message, true));
+    }
+    if (!answer.isSuccess() || failed.contains(answer)) {
+      return BlockingClients.ended(
+          operation,
+          new OperationError("http-" + answer.statusCode(), message, failed.contains(answer)));
+    }
+    if (!operation.isReadOnly()) {
+      return new Outcome.Ok(operation.value(), null);
+    }
+    return wantsList ? listRead(answer) : valueRead(answer);
+  }
+
+  /** Returns the version in the response to a read, if it has one. */
+  Optional<String> versionIn(HttpAnswer answer) {
+    if (!version.startsWith("/")) {
+      return answer.headers().firstValue(version);
+    }
+    try {
+      return Optional.of(JSON.readTree(answer.body()).at(version))
+          .filter(found -> found.isValueNode() && !found.isNull())
+          .map(JsonNode::asString);
+    } catch (JacksonException unused) {
+      return Optional.empty();
+    }
+  }
+
+  /** Extracts a JSON array of numbers or strings. The read fails if the response has none. */
+  private Outcome listRead(HttpAnswer answer) {
+    List<Json> values = new ArrayList<>();
+    String[] steps = EVERY_ELEMENT.split(value, 2);
+    try {
+      JsonNode list = JSON.readTree(answer.body()).at(steps[0]);
+      boolean isEmpty =
+          answer.statusCode() == NO_CONTENT
+              || list.isNull()
+              || (list.isMissingNode() && absentIsMissing && !answer.body().isBlank());
+      if (!list.isArray() && !isEmpty) {
+        return noList(answer);
+      }
+      for (JsonNode element : list) {
+        JsonNode found = steps.length > 1 ? element.at(steps[1]) : element;
+        if (!found.isValueNode() || found.isMissingNode()) {
+          return noList(answer);
+        }
+        values.add(found.isNull() ? Json.NULL : Texts.number(found.asString()));
+      }
+    } catch (JacksonException unused) {
+      return noList(answer);
+    }
+    return new Outcome.Ok(new Json.Array(values), null);
+  }
+
+  private Outcome noList(HttpAnswer answer) {
+    return new Outcome.Fail(
+        new OperationError(
+            "unreadable",
+            "the response has no JSON array of numbers or strings%s: %s"
+                .formatted(
+                    value.isEmpty() ? "" : " at " + value,
+                    Ascii.truncate(firstLine(answer.body()), 200, "...")),
+            false));
   }
 
   private static String firstLine(String body) {
@@ -122,7 +179,7 @@ record HttpAnswers(Set<Integer> missing, Set<Integer> refused, Set<Integer> fail
       } catch (JacksonException unused) {
         return mayBeCut(answer.headers()) ? unreadable(text) : new Outcome.Ok(Json.of(text), null);
       }
-      if (found.isMissingNode() && !missing.contains(ABSENT)) {
+      if (found.isMissingNode() && !absentIsMissing) {
         return unreadable(text);
       }
       text = found.isValueNode() ? found.asString() : found.isMissingNode() ? "" : "" + found;

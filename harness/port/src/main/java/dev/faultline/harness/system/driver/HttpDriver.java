@@ -3,9 +3,11 @@ package dev.faultline.harness.system.driver;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.client.ClientFactory;
@@ -22,17 +24,21 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Flow;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +53,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requests the requests for {@code read}, {@code write}, {@code cas}, and the system's
  *     custom operations and rules, by name
- * @param headers the headers sent with every request
+ * @param headers the headers to send; one that uses a variable is sent only with the requests that
+ *     have it
+ * @param leadership the request for whether a node is the leader; null if there is none
  * @param tls the TLS context; null for plain HTTP
  * @param remove the request that deletes all keys that begin with {@code {prefix}}; null if there
  *     is none
@@ -57,6 +65,7 @@ public record HttpDriver(
     Map<String, Request> requests,
     HttpAnswers answers,
     Map<String, String> headers,
+    @Nullable HttpLeadership leadership,
     @Nullable SSLContext tls,
     @Nullable Request remove,
     String prefix)
@@ -67,17 +76,22 @@ public record HttpDriver(
   private static final Operation CAS = new Operation.CompareAndSet("", 0, 0);
   private static final List<String> FUNCTIONS = List.of(READ.f(), WRITE.f(), CAS.f());
 
-  private static final Pattern REQUEST = Pattern.compile("([A-Z]+)\\s+(/\\S*)(?:\\s+(.+))?");
+  private static final Pattern REQUEST =
+      Pattern.compile("([A-Z]+)\\s+(/\\S*)(?:\\s+(.+))?", Pattern.DOTALL);
   private static final Pattern VARIABLE = Pattern.compile("\\{([a-z][\\w-]*)}");
+  static final String VERSION = "version";
   private static final String CONTENT_TYPE = "Content-Type";
+  private static final Duration STATUS_CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * A request template from the system file. Variables such as {@code {key}} are replaced with the
    * operation's arguments.
    *
    * @param value the location of the value in the response, if it differs from the default
+   * @param variables the variables that have a value in this request
    */
-  record Request(String method, String path, String body, Optional<String> value) {
+  record Request(
+      String method, String path, String body, Optional<String> value, List<String> variables) {
 
     /** Returns whether the body looks like JSON, for which many services require a content type. */
     private boolean isJson() {
@@ -96,12 +110,13 @@ public record HttpDriver(
             "'http'",
             List.of(
                 "read", "write", "cas", "missing", "refused", "failed", "value", "headers",
-                "remove"));
+                "remove", "leads", VERSION));
+    boolean hasVersion = keys.text(VERSION).isPresent();
     Map<String, Request> requests = new LinkedHashMap<>();
     for (String f : FUNCTIONS) {
       Optional<YamlNode.Text> configured = keys.text(f);
       if (configured.isPresent()) {
-        requests.put(f, request(configured.get(), variables(f), Optional.empty()));
+        requests.put(f, request(configured.get(), variables(f, hasVersion), Optional.empty()));
       }
     }
     for (Map.Entry<String, FileRules.Command> own : rules.commands().entrySet()) {
@@ -120,17 +135,37 @@ public record HttpDriver(
         keys.text("remove")
             .map(configured -> request(configured, List.of("prefix"), Optional.empty()))
             .orElse(null);
-    return new HttpDriver(requests, HttpAnswers.read(keys), headers, null, remove, "");
+    checkVersion(keys, headers.values());
+    HttpLeadership leadership = keys.value("leads").map(HttpLeadership::read).orElse(null);
+    return new HttpDriver(requests, HttpAnswers.read(keys), headers, leadership, null, remove, "");
+  }
+
+  /** Requires that {@code version} is given if, and only if, {@code cas} sends the version. */
+  private static void checkVersion(YamlNode.Mapping keys, Collection<String> headers) {
+    Optional<YamlNode.Text> cas = keys.text(CAS.f());
+    boolean isSent =
+        cas.isPresent()
+            && Stream.concat(Stream.of(cas.get().value()), headers.stream())
+                .anyMatch(text -> text.contains("{" + VERSION + "}"));
+    Optional<YamlNode.Text> version = keys.text(VERSION);
+    if (isSent && version.isEmpty()) {
+      throw keys.wrong(
+          "{version} requires the key 'version': the header, such as ETag, or the JSON pointer at which a read returns it");
+    }
+    if (version.isPresent() && (!isSent || keys.text(READ.f()).isEmpty())) {
+      throw version
+          .get()
+          .wrong("'version' requires 'read' and 'cas', and {version} in 'cas' or in 'headers'");
+    }
   }
 
   /** Returns the variables available in the request for the function {@code f}. */
-  private static List<String> variables(String f) {
-    List<String> all = List.of("key", "value", "expected");
-    return all.subList(0, FUNCTIONS.indexOf(f) + 1);
+  private static List<String> variables(String f, boolean hasVersion) {
+    List<String> all = List.of("key", "value", "expected", VERSION);
+    return hasVersion && f.equals(CAS.f()) ? all : all.subList(0, FUNCTIONS.indexOf(f) + 1);
   }
 
-  private static Request request(
-      YamlNode.Text text, List<String> variables, Optional<String> value) {
+  static Request request(YamlNode.Text text, List<String> variables, Optional<String> value) {
     Matcher parts = REQUEST.matcher(text.value().strip());
     if (!parts.matches()) {
       throw text.wrong(
@@ -147,13 +182,17 @@ public record HttpDriver(
                     found.group(1), text.value(), NearestName.choice(found.group(1), variables)));
       }
     }
+    String body = Optional.ofNullable(parts.group(3)).orElse("");
+    // Formats of several lines, such as NDJSON, may require the last line break.
+    boolean endsLine = body.contains("\n") && text.value().endsWith("\n");
     return new Request(
-        parts.group(1), parts.group(2), Optional.ofNullable(parts.group(3)).orElse(""), value);
+        parts.group(1), parts.group(2), endsLine ? body + "\n" : body, value, variables);
   }
 
   @Override
   public Optional<? extends SystemDriver> withTls(SSLContext context) {
-    return Optional.of(new HttpDriver(requests, answers, headers, context, remove, prefix));
+    return Optional.of(
+        new HttpDriver(requests, answers, headers, leadership, context, remove, prefix));
   }
 
   /**
@@ -167,7 +206,8 @@ public record HttpDriver(
     return remove == null || !FUNCTIONS.containsAll(requests.keySet())
         ? Optional.empty()
         : Optional.of(
-            HttpKeyspace.of(new HttpDriver(requests, answers, headers, tls, remove, own), remove));
+            HttpKeyspace.of(
+                new HttpDriver(requests, answers, headers, leadership, tls, remove, own), remove));
   }
 
   /** Sends a request that is not for a single key, and blocks until it has the response. */
@@ -175,13 +215,7 @@ public record HttpDriver(
       throws IOException {
     Requests sender = new Requests(Map.of(), timeout);
     try {
-      HttpRequest.Builder asked =
-          HttpRequest.newBuilder(
-                  URI.create(sender.connect(node) + request.path().replace("{prefix}", prefix)))
-              .timeout(timeout);
-      headersOf(request).forEach(asked::header);
-      String body = request.body().replace("{prefix}", prefix);
-      return sender.send(asked.method(request.method(), HttpRequest.BodyPublishers.ofString(body)));
+      return sender.send(sender.build(node, request, timeout));
     } catch (InterruptedException e) {
       throw new IOException("interrupted", e);
     } finally {
@@ -199,6 +233,44 @@ public record HttpDriver(
   public ClientFactory clients(
       ClientLoop loop, Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new EventLoopHttpClients(this, loop, endpoints, timeout);
+  }
+
+  @Override
+  public boolean reportsStatus() {
+    return leadership != null;
+  }
+
+  @Override
+  public SystemUnderTest.StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
+    Requests sender = new Requests(endpoints, STATUS_CONNECT_TIMEOUT);
+    return Objects.requireNonNull(leadership)
+        .probe(
+            answers,
+            endpoints,
+            (node, request, timeout) ->
+                BlockingProbe.ask(
+                        () -> HttpAnswer.of(sender.send(sender.build(node, request, timeout))))
+                    .toCompletableFuture()
+                    .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS),
+            sender::close);
+  }
+
+  /** Returns a status probe that runs on {@code loop} instead of threads. */
+  public SystemUnderTest.StatusProbe statusProbe(
+      ClientLoop loop, Map<String, InetSocketAddress> endpoints) {
+    EventLoopHttp http = new EventLoopHttp(loop);
+    return Objects.requireNonNull(leadership)
+        .probe(
+            answers,
+            endpoints,
+            (node, request, timeout) ->
+                http.send(
+                    request.method(),
+                    URI.create("http://" + NodeAddresses.text(node) + request.path()),
+                    headersOf(request, Map.of()),
+                    request.body(),
+                    timeout),
+            http::close);
   }
 
   /** Returns the operations for which the system file has requests. */
@@ -256,18 +328,20 @@ public record HttpDriver(
     public Outcome perform(String origin, Operation operation, BlockingClients.Gate gate)
         throws IOException, InterruptedException {
       HttpOperation call = new HttpOperation(HttpDriver.this, origin, operation, findsValues);
-      String method = call.request().method();
       long deadlineNanos = System.nanoTime() + timeout.toNanos();
-      gate.pass();
       while (true) {
+        if (!call.readsVersion()) {
+          gate.pass();
+        }
+        String method = call.method();
         HttpRequest.Builder request =
             HttpRequest.newBuilder(call.uri())
                 .timeout(Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime())));
-        headersOf(call.request()).forEach(request::header);
+        call.headers().forEach(request::header);
         HttpResponse<String> response;
         try {
           response =
-              operation.isReadOnly()
+              operation.isReadOnly() || call.readsVersion()
                   ? send(request.method(method, HttpRequest.BodyPublishers.ofString(call.body())))
                   : sendOnce(request, method, call.body());
         } catch (IOException e) {
@@ -277,8 +351,21 @@ public record HttpDriver(
         if (outcome.isPresent()) {
           return outcome.get();
         }
-        gate.redirect(RedirectTargets.nodeAt(call.uri(), endpoints));
+        if (call.wasRedirected()) {
+          gate.redirect(RedirectTargets.nodeAt(call.uri(), endpoints));
+        }
       }
+    }
+
+    /** Builds a request that belongs to no operation. */
+    private HttpRequest.Builder build(InetSocketAddress node, Request request, Duration limit) {
+      HttpRequest.Builder built =
+          HttpRequest.newBuilder(
+                  URI.create(connect(node) + request.path().replace("{prefix}", prefix)))
+              .timeout(limit);
+      headersOf(request, Map.of()).forEach(built::header);
+      String body = request.body().replace("{prefix}", prefix);
+      return built.method(request.method(), HttpRequest.BodyPublishers.ofString(body));
     }
 
     private HttpResponse<String> send(HttpRequest.Builder request)
@@ -354,21 +441,43 @@ public record HttpDriver(
     }
   }
 
-  /** Returns the headers to send with {@code request}. */
-  Map<String, String> headersOf(Request request) {
-    Map<String, String> all = new LinkedHashMap<>(headers);
+  /**
+   * Returns the headers to send with {@code request}, whose variables have the values {@code
+   * arguments}.
+   */
+  Map<String, String> headersOf(Request request, Map<String, String> arguments) {
+    Map<String, String> all = new LinkedHashMap<>();
+    headers.forEach((name, template) -> {
+      boolean isForOthers =
+          VARIABLE
+              .matcher(template)
+              .results()
+              .map(found -> found.group(1))
+              .filter(variable -> !request.variables().contains(variable))
+              .anyMatch(variable ->
+                  requests.values().stream()
+                      .anyMatch(other -> other.variables().contains(variable)));
+      if (!isForOthers) {
+        all.put(name, filledIn(template, arguments));
+      }
+    });
     if (request.isJson() && headers.keySet().stream().noneMatch(CONTENT_TYPE::equalsIgnoreCase)) {
       all.put(CONTENT_TYPE, "application/json");
     }
     return all;
   }
 
-  /** Replaces the variables in {@code template} with the arguments of {@code operation}. */
-  String filledIn(String template, Operation operation) {
-    Map<String, String> arguments = FileRules.argumentsOf(operation);
+  /** Returns the values of the variables for {@code operation}, as a new map. */
+  Map<String, String> argumentsOf(Operation operation) {
+    Map<String, String> arguments = new LinkedHashMap<>(FileRules.argumentsOf(operation));
     if (!prefix.isEmpty()) {
       arguments.computeIfPresent("key", (unused, key) -> HttpKeyspace.prefixed(prefix, key));
     }
+    return arguments;
+  }
+
+  /** Replaces the variables in {@code template} with their values. */
+  static String filledIn(String template, Map<String, String> arguments) {
     return VARIABLE
         .matcher(template)
         .replaceAll(found ->

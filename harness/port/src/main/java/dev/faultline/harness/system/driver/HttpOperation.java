@@ -10,7 +10,10 @@ import dev.faultline.workloads.rules.NamedOperation;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URLEncoder;
 import java.net.http.HttpConnectTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,18 +21,25 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * One operation of an {@link HttpDriver}: its request, the redirects so far, and the meaning of the
  * result. It does no I/O, so that blocking and event-driven clients can share it.
+ *
+ * <p>A compare-and-set by version takes two requests. It reads the key, and if that has the
+ * expected value, writes it on the condition that its version is unchanged.
  */
 final class HttpOperation {
 
   private static final int MAX_REDIRECTS = 5;
 
+  private final HttpDriver driver;
   private final HttpAnswers answers;
   private final Operation operation;
-  private final Request request;
-  private final String body;
+  private final Map<String, String> arguments;
   private final AtomicBoolean findsValues;
+  private Request request;
   private URI uri;
   private int redirects;
+
+  /** Whether the current request is the read that precedes a compare-and-set by version. */
+  private boolean readsVersion;
 
   /** Whether a node may have applied the request before it redirected it. */
   private boolean mayHaveApplied;
@@ -42,21 +52,28 @@ final class HttpOperation {
    *     value may be due to a mistake in the system file, and is not treated as data.
    */
   HttpOperation(HttpDriver driver, String origin, Operation operation, AtomicBoolean findsValues) {
-    String command = FileRules.commandOf(operation);
+    this.driver = driver;
     this.answers = driver.answers();
     this.operation = operation;
-    this.request = Objects.requireNonNull(driver.requests().get(command), command);
-    this.body = driver.filledIn(request.body(), operation);
-    this.uri = URI.create(origin + driver.filledIn(request.path(), operation));
+    this.arguments = driver.argumentsOf(operation);
     this.findsValues = findsValues;
+    this.readsVersion =
+        operation instanceof Operation.CompareAndSet && !answers.version().isEmpty();
+    String command = readsVersion ? "read" : FileRules.commandOf(operation);
+    this.request = Objects.requireNonNull(driver.requests().get(command), command);
+    this.uri = URI.create(origin + HttpDriver.filledIn(request.path(), arguments));
   }
 
-  Request request() {
-    return request;
+  String method() {
+    return request.method();
+  }
+
+  Map<String, String> headers() {
+    return driver.headersOf(request, arguments);
   }
 
   String body() {
-    return body;
+    return HttpDriver.filledIn(request.body(), arguments);
   }
 
   /** Returns where the request must be sent next. */
@@ -64,20 +81,65 @@ final class HttpOperation {
     return uri;
   }
 
-  /** Returns the outcome, or empty if the request must be repeated at the new {@link #uri}. */
+  /** Returns whether the operation has only read so far, to get the version of its key. */
+  boolean readsVersion() {
+    return readsVersion;
+  }
+
+  boolean wasRedirected() {
+    return redirects > 0;
+  }
+
+  /** Returns the outcome, or empty if another request must be sent to the new {@link #uri}. */
   Optional<Outcome> answered(HttpAnswer answer) {
     Optional<String> location = answer.headers().firstValue("Location");
     if (!HttpAnswers.isRedirect(answer.statusCode())
         || location.isEmpty()
         || redirects == MAX_REDIRECTS) {
+      if (readsVersion && operation instanceof Operation.CompareAndSet cas) {
+        return versionRead(cas, answer);
+      }
       Outcome outcome =
-          operation instanceof NamedOperation ? customOutcome(answer) : outcome(answer);
+          operation instanceof NamedOperation ? customOutcome(answer) : outcome(operation, answer);
       return Optional.of(mayHaveApplied ? indeterminateIfFailed(outcome) : outcome);
     }
-    mayHaveApplied |= !operation.isReadOnly() && !answers.failed().contains(answer.statusCode());
+    mayHaveApplied |=
+        !operation.isReadOnly() && !readsVersion && !answers.failed().contains(answer);
     uri = uri.resolve(location.get());
     redirects++;
     return Optional.empty();
+  }
+
+  /**
+   * Continues with the conditional write if the key has the expected value, and otherwise fails.
+   */
+  private Optional<Outcome> versionRead(Operation.CompareAndSet cas, HttpAnswer answer) {
+    Outcome read = outcome(new Operation.Read(cas.key()), answer);
+    if (read instanceof Outcome.Fail(OperationError error)) {
+      return refusal(error.code(), error.message());
+    }
+    if (!(read instanceof Outcome.Ok ok && ok.value().equals(Json.of(cas.expected())))) {
+      return refusal(OperationError.COMPARE_FAILED, "it held another value");
+    }
+    Optional<String> version = answers.versionIn(answer);
+    if (version.isEmpty()) {
+      return refusal("unreadable", "the response has no version at " + answers.version());
+    }
+    request = Objects.requireNonNull(driver.requests().get(cas.f()));
+    arguments.put(HttpDriver.VERSION, URLEncoder.encode(version.get(), StandardCharsets.UTF_8));
+    uri =
+        URI.create(
+            uri.getScheme()
+                + "://"
+                + uri.getRawAuthority()
+                + HttpDriver.filledIn(request.path(), arguments));
+    arguments.put(HttpDriver.VERSION, version.get());
+    readsVersion = false;
+    return Optional.empty();
+  }
+
+  private static Optional<Outcome> refusal(String code, String message) {
+    return Optional.of(new Outcome.Fail(new OperationError(code, message, true)));
   }
 
   /** Returns the exception that ends the operation because the latest request failed. */
@@ -124,9 +186,9 @@ final class HttpOperation {
         : outcome;
   }
 
-  private Outcome outcome(HttpAnswer answer) {
-    Outcome outcome = answers.outcome(operation, answer);
-    if (!operation.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
+  private Outcome outcome(Operation sent, HttpAnswer answer) {
+    Outcome outcome = answers.outcome(sent, answer);
+    if (!sent.isReadOnly() || !(outcome instanceof Outcome.Ok(Json seen, var unused))) {
       return outcome;
     }
     if (seen instanceof Json.Int) {

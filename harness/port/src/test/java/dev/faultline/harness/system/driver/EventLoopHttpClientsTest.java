@@ -7,6 +7,7 @@ import dev.faultline.harness.Loopback;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
@@ -55,6 +56,15 @@ class EventLoopHttpClientsTest extends HttpDriverTest {
   Outcome invoke(Client client, Operation operation) {
     return CompletableFuture.supplyAsync(() -> client.invoke(operation), loop)
         .thenCompose(Function.identity())
+        .join();
+  }
+
+  @Override
+  NodeStatus status(SystemUnderTest system, Map<String, InetSocketAddress> nodes) {
+    SystemUnderTest.StatusProbe probe = driver(system).statusProbe(new RealSockets(), nodes);
+    return CompletableFuture.supplyAsync(() -> probe.status("n1", Duration.ofSeconds(20)), loop)
+        .thenCompose(Function.identity())
+        .whenComplete((unused, failure) -> probe.close())
         .join();
   }
 

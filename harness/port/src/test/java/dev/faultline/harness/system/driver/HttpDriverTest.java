@@ -2,12 +2,14 @@ package dev.faultline.harness.system.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpContext;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.system.DrivenSystem;
@@ -16,10 +18,12 @@ import dev.faultline.harness.system.RawServer;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.rules.NamedOperation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -33,10 +37,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpDriverTest {
 
@@ -152,6 +159,159 @@ class HttpDriverTest {
     assertThat(heard)
         .containsExactly(
             "GET /kv/x", "GET /kv/x", "PUT /kv/x {\"value\": 8}", "POST /kv/x?expected=8 9");
+  }
+
+  /** Serves a key whose value is 8 and whose version is {@code "v 1"}, and notes the writes. */
+  private void serveVersionedKey(int statusOfWrites, String answerToWrites) {
+    server.createContext(
+        "/kv/versioned",
+        exchange -> {
+          boolean reads = exchange.getRequestMethod().equals("GET");
+          exchange.getResponseHeaders().add("ETag", "\"v 1\"");
+          heard.add("If-Match: " + exchange.getRequestHeaders().getFirst("If-Match"));
+          status = reads ? 200 : statusOfWrites;
+          answer = reads ? "{\"data\": {\"value\": 8, \"index\": 41}}" : answerToWrites;
+          note(exchange);
+        });
+  }
+
+  @Test
+  void compareAndSetSendsTheETagThatItRead() throws Exception {
+    serveVersionedKey(200, "");
+    file =
+        FILE.replace("?expected={expected}", "")
+                .replace("Content-Type: application/json", "If-Match: '{version}'")
+            + "  version: ETag\n";
+
+    assertThat(perform(new Operation.CompareAndSet("versioned", 8, 9)))
+        .isInstanceOf(Outcome.Ok.class);
+    assertThat(heard)
+        .containsExactly(
+            "If-Match: null", "GET /kv/versioned", "If-Match: \"v 1\"", "POST /kv/versioned 9");
+
+    heard.clear();
+    assertThat(error(perform(new Operation.CompareAndSet("versioned", 7, 9))).code())
+        .isEqualTo(OperationError.COMPARE_FAILED);
+    assertThat(heard).as("nothing is written").hasSize(2);
+  }
+
+  @Test
+  void aChangedVersionDoesNotShowThatTheValueDiffered() throws Exception {
+    serveVersionedKey(200, "false");
+    file =
+        FILE.replace("expected={expected}", "cas={version}")
+            + "  version: /data/index\n  refused: 200 false\n";
+
+    Outcome outcome = perform(new Operation.CompareAndSet("versioned", 8, 9));
+
+    assertThat(heard).contains("POST /kv/versioned?cas=41 9");
+    assertThat(outcome)
+        .isEqualTo(new Outcome.Fail(new OperationError("version-changed", "HTTP 200 false", true)));
+  }
+
+  @Test
+  void compareAndSetFailsDefinitelyIfItsReadGetsNoResponse() throws Exception {
+    server.createContext("/kv/silent", HttpExchange::close);
+    file = FILE.replace("{expected}", "{version}") + "  version: ETag\n";
+
+    Outcome outcome = perform(new Operation.CompareAndSet("silent", 8, 9));
+
+    assertThat(outcome).isInstanceOf(Outcome.Fail.class);
+    assertThat(error(outcome).definite()).isTrue();
+    assertThat(error(outcome).code()).isNotEqualTo(OperationError.COMPARE_FAILED);
+  }
+
+  @Test
+  void aVersionMustBeBothReadAndSent() {
+    assertThatThrownBy(() -> system(FILE + "  version: ETag\n"))
+        .hasMessageContaining("{version} in 'cas'");
+    assertThatThrownBy(() -> system(FILE.replace("application/json", "'{version}'")))
+        .hasMessageContaining("requires the key 'version'");
+  }
+
+  @Test
+  void aMissingKeyIsRecognizedByItsBody() throws Exception {
+    file = FILE + "  missing: [500 no such key, 200 NOT FOUND]\n";
+    for (int each : List.of(200, 500)) {
+      status = each;
+      answer = each == 200 ? "NOT FOUND" : "error: no such key 'x'";
+      assertThat(perform(new Operation.Read("x"))).isEqualTo(new Outcome.Ok(Json.NULL, null));
+    }
+    answer = "error: disk full";
+    assertThat(perform(new Operation.Read("x"))).isInstanceOf(Outcome.Fail.class);
+  }
+
+  @Test
+  void aBodyMayHaveSeveralLines() throws Exception {
+    String body = "{\"put\": \"x\"}\n{\"value\": 8}\n";
+    server.createContext(
+        "/bulk",
+        exchange -> {
+          heard.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+          exchange.sendResponseHeaders(204, -1);
+        });
+    file =
+        FILE.replaceFirst(
+            "write: .*",
+            "write: |\n    POST /bulk\n    {\"put\": \"{key}\"}\n    {\"value\": {value}}");
+
+    assertThat(perform(new Operation.Write("x", 8))).isInstanceOf(Outcome.Ok.class);
+    assertThat(heard).containsExactly(body);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "/ids|200|{\"ids\": [1, \"2\", 2]}|[1,2,2]",
+        "/rows/*/id|200|{\"rows\": [{\"id\": 4}]}|[4]",
+        "/ids|200|{\"ids\": null}|[]",
+        "/ids|200|{\"rows\": []}|",
+        "/rows|200|{\"rows\": [{\"id\": 4}]}|",
+        "/rows/*/key|200|{\"rows\": [{\"id\": 4}]}|",
+        "/ids|200|{\"ids\": [1, 2|",
+        "/ids|404|not found|",
+      })
+  void aRuleReadsAListOrFails(String pointer, int code, String body, @Nullable String list)
+      throws Exception {
+    file = FILE + "rules: {all: {ask: GET /kv, value: '" + pointer + "', always: 0}}\n";
+    status = code;
+    answer = body;
+
+    Outcome outcome = perform(new NamedOperation.Question("all", "each order.id exactly once"));
+
+    assertThat(outcome instanceof Outcome.Ok ok ? JsonWriter.toString(ok.value()) : null)
+        .isEqualTo(list);
+  }
+
+  NodeStatus status(SystemUnderTest system, Map<String, InetSocketAddress> nodes) {
+    try (SystemUnderTest.StatusProbe probe = system.statusProbe(nodes)) {
+      return probe.status("n1", Duration.ofSeconds(20)).toCompletableFuture().join();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "GET /kv|200|ok|true",
+        "GET /kv|503|standby|false",
+        "GET /kv|307|elsewhere|false",
+        "{ask: GET /kv, value: /leads, is: true}|200|{\"leads\": true}|true",
+        "{ask: GET /kv, value: /leads, is: true}|200|{\"leads\": \"false\"}|false",
+        "{ask: GET /kv, is: '{node}'}|200|n1|true",
+        "{ask: GET /kv, is: '{node}'}|200|n2|false",
+      })
+  void aNodeReportsWhetherItLeads(String leads, int code, String body, boolean isLeader)
+      throws Exception {
+    status = code;
+    answer = body;
+    SystemUnderTest system = system(FILE + "  leads: " + leads + "\n");
+
+    assertThat(system.reportsStatus()).isTrue();
+    assertThat(status(system, Map.of("n1", server.getAddress())))
+        .isEqualTo(NodeStatus.of("n1", isLeader));
   }
 
   @Test

@@ -125,6 +125,7 @@ public final class EventLoopClientHost extends ClientHost {
   private StatusProbe statusProbe(SystemUnderTest ofRole, Map<String, InetSocketAddress> nodes) {
     return switch (driverOf(ofRole)) {
       case EtcdDriver etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(loop, nodes));
+      case HttpDriver requests -> requests.statusProbe(loop, nodes);
       default -> throw new IllegalStateException(ofRole.name() + " needs threads");
     };
   }

@@ -1,0 +1,53 @@
+package dev.faultline.harness.system.driver;
+
+import dev.faultline.harness.YamlNode;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A set of HTTP responses that a system file lists, such as {@code [404, 500 no such key]}. Each
+ * entry is a status, optionally followed by a text that the body must contain.
+ */
+record HttpStatuses(List<Entry> entries) {
+
+  private static final Pattern ENTRY = Pattern.compile("([1-5]\\d\\d)(?:\\s+(.+))?");
+
+  /** A status, and a text in the body; empty for any body. */
+  record Entry(int status, String text) {}
+
+  static HttpStatuses of(int... statuses) {
+    return new HttpStatuses(
+        Arrays.stream(statuses).mapToObj(status -> new Entry(status, "")).toList());
+  }
+
+  static HttpStatuses parse(List<YamlNode.Text> texts) {
+    List<Entry> entries = new ArrayList<>();
+    for (YamlNode.Text text : texts) {
+      Matcher parts = ENTRY.matcher(text.value());
+      if (!parts.matches()) {
+        throw text.wrong(
+            "'"
+                + text.value()
+                + "' is not an HTTP status code; use a number such as 503, optionally followed by a text that the body contains");
+      }
+      entries.add(
+          new Entry(
+              Integer.parseInt(parts.group(1)), Objects.requireNonNullElse(parts.group(2), "")));
+    }
+    return new HttpStatuses(entries);
+  }
+
+  /** Returns whether an entry matches. A success matches only an entry that has a text. */
+  boolean contains(HttpAnswer answer) {
+    return entries.stream()
+        .anyMatch(entry ->
+            entry.status() == answer.statusCode()
+                && (entry.text().isEmpty()
+                    ? !answer.isSuccess()
+                    : answer.body().contains(entry.text())));
+  }
+}
