@@ -63,6 +63,7 @@ public final class ScenarioGenerator {
     if (space.isLinuxProgram()) {
       all.add(new Themes());
     }
+    all.add(RoleTargets.of(space));
     if (space.changesMembers()) {
       all.add(ScenarioGenerator::changeMembers);
     }

@@ -100,6 +100,7 @@ record SearchSpace(
       faults.merge(fault.kind().word(), fault.toString(), (one, other) -> one + "," + other);
     }
     if (!faults.isEmpty()
+        && scenario.system().roles().isEmpty()
         && RunSetup.ask(scenario, system -> system.peerRouting() == PeerRouting.DIRECT)) {
       NETWORK_FAULTS.forEach(kind -> faults.putIfAbsent(kind, kind));
     }

@@ -34,14 +34,22 @@ final class RestartSetup {
    * nodes' data, that includes all steps.
    */
   RestartSetup(RunRequest request, SetupRunner runner) {
-    boolean wipes = request.scenario().faults().wipeOnRestart();
-    this.runner = runner;
-    this.patience = request.scenario().recovery();
-    this.steps =
+    this(
         request.startStages().stream()
             .flatMap(stage -> stage.setup().stream())
-            .filter(step -> wipes || step.runsAfterRestart())
-            .toList();
+            .filter(step -> step.runsAfterRestart() || request.scenario().faults().wipeOnRestart())
+            .toList(),
+        request.scenario().recovery(),
+        runner);
+  }
+
+  /**
+   * Prepares to repeat {@code steps}, each time after waiting up to {@code patience} for the node.
+   */
+  RestartSetup(List<SetupStep> steps, Duration patience, SetupRunner runner) {
+    this.steps = steps;
+    this.patience = patience;
+    this.runner = runner;
   }
 
   /** Starts the setup of {@code node}, in place of one that is still running. */

@@ -78,7 +78,7 @@ public record FaultScope(String name, List<String> nodes, List<String> others, R
   }
 
   /** Returns a target such as {@code app-db} for each role that uses another one. */
-  static List<String> connections(Roles roles) {
+  public static List<String> connections(Roles roles) {
     List<String> connections = new ArrayList<>();
     for (Role role : roles.named()) {
       role.uses().stream()

@@ -1,0 +1,69 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.FaultScope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Aims the faults of most runs of a system with roles at one or two of its roles or links. A bug at
+ * one link then gets all faults of a run, and the run's options say where they hit. In the other
+ * runs, each fault chooses its own target.
+ *
+ * @param faults the faults with targets that the system supports and should tolerate
+ */
+record RoleTargets(List<String> faults) implements Strategy {
+
+  /** One in this many runs keeps the faults that earlier strategies chose. */
+  private static final int UNTARGETED_ONE_IN = 4;
+
+  static RoleTargets of(SearchSpace space) {
+    Scenario scenario = Scenario.resolve(space.given());
+    Roles roles =
+        scenario.system().roles().isEmpty()
+            ? Roles.single(List.of())
+            : RunSetup.ask(scenario, system -> system.roles(scenario.cluster().nodeNames()));
+    return of(roles, space::allows);
+  }
+
+  /** Lists the faults for {@code roles} whose kinds are {@code allowed}. */
+  static RoleTargets of(Roles roles, Predicate<String> allowed) {
+    List<String> faults = new ArrayList<>();
+    for (Role role : roles.supporting().isEmpty() ? List.<Role>of() : roles.all()) {
+      faults.addAll(List.of("kill:" + role.name(), "pause:" + role.name()));
+      if (role.hasPeers()) {
+        faults.add("partition:" + role.name());
+      }
+    }
+    for (String link : FaultScope.connections(roles)) {
+      // A reset is listed twice: it leaves the outcome of a request unknown, and is over at once.
+      Stream.of("reset", "reset", "partition", "slow")
+          .forEach(kind -> faults.add(kind + ":" + link));
+    }
+    faults.removeIf(fault -> !allowed.test(fault.substring(0, fault.indexOf(':'))));
+    return new RoleTargets(faults);
+  }
+
+  @Override
+  public void apply(RunDraft run) {
+    RandomGenerator random = run.random("role targets");
+    if (faults.isEmpty() || random.nextInt(UNTARGETED_ONE_IN) == 0) {
+      return;
+    }
+    run.set(
+        FaultSettings.FAULTS,
+        Stream.of(RunDraft.one(faults, random), RunDraft.one(faults, random))
+            .distinct()
+            .collect(Collectors.joining(",")));
+    run.choose(FaultSettings.EVERY, random, "2s", "4s");
+    run.choose(FaultSettings.FOR, random, "500ms", "1s", "3s");
+  }
+}
