@@ -32,7 +32,10 @@ public enum Capability {
   DISK("inject disk faults"),
   /** Blocking every fsync on a disk until the fault is healed. */
   DISK_STALL("block fsync"),
-  LEADER("report which node is the leader");
+  LEADER("report which node is the leader"),
+  UPGRADE("restart nodes on another version"),
+  CORRUPT("flip bits in data files"),
+  REWRITE_FILES("truncate or replace data files");
 
   private final String words;
 

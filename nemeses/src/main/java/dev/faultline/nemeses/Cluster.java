@@ -2,6 +2,7 @@ package dev.faultline.nemeses;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -177,6 +178,59 @@ public interface Cluster {
    */
   default CompletionStage<Void> plugIn(String node) {
     return cannot("plug in " + node);
+  }
+
+  /**
+   * Asks {@code node} to shut down, as SIGTERM does, and does not wait for it. After its exit, the
+   * node is {@link NodeCondition#DOWN}. The caller must {@linkplain #kill kill} it in any case.
+   *
+   * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
+   *     Capability#UPGRADE}
+   */
+  default CompletionStage<Void> terminate(String node) {
+    return cannot("shut " + node + " down");
+  }
+
+  /**
+   * Selects the version with which {@code node}, which is down, starts from now on. Its data stays.
+   *
+   * @param upgraded true for the new version, false for the original one
+   * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
+   *     Capability#UPGRADE}
+   */
+  default CompletionStage<Void> install(String node, boolean upgraded) {
+    return cannot("change the version of " + node);
+  }
+
+  /** Queries the software version of {@code node}. Empty if it does not report one. */
+  default CompletionStage<Optional<String>> version(String node) {
+    return CompletableFuture.completedFuture(Optional.empty());
+  }
+
+  /** Completes exceptionally if the system has a health check and {@code node} fails it. */
+  default CompletionStage<Void> checkHealth(String node) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
+   * Lets {@code corruption} back up the data of {@code node}, which may be running.
+   *
+   * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
+   *     Capability#REWRITE_FILES}
+   */
+  default CompletionStage<Void> backUp(String node, Corruption corruption) {
+    return cannot("read the data of " + node);
+  }
+
+  /**
+   * Damages the data of {@code node}, which is down. Completes with the damage, or empty if the
+   * node has no suitable file. Unlike other actions, this is not idempotent.
+   *
+   * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
+   *     Capability#CORRUPT}
+   */
+  default CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
+    return cannot("damage the data of " + node);
   }
 
   private static <T> CompletionStage<T> cannot(String act) {

@@ -24,6 +24,8 @@ public final class FaultDescription {
           case "clock" -> "clock fault";
           case "member" -> "membership change";
           case "disk" -> "disk fault";
+          case "upgrade" -> "version change";
+          case "corrupt" -> "corruption";
           // A custom fault may be named by its fully qualified class name.
           default -> kind.substring(kind.lastIndexOf('.') + 1);
         };
@@ -41,6 +43,10 @@ public final class FaultDescription {
       return describeUnknown(fault);
     }
     String nodes = ScreenText.listed(fault.targets());
+    String change = change(fault);
+    if (!change.isEmpty()) {
+      return change.formatted(nodes);
+    }
     return switch (fault.fault()) {
       case "kill" -> nodes + " killed";
       case "pause" -> nodes + " paused";
@@ -65,8 +71,10 @@ public final class FaultDescription {
   /** Describes the end of a fault: {@code n1 restarted}, {@code n1 resumed}. */
   public static String end(FaultWindow fault) {
     String nodes = ScreenText.listed(fault.targets());
+    if (restarts(fault)) {
+      return nodes + " restarted";
+    }
     return switch (fault.targets().isEmpty() ? "" : fault.fault()) {
-      case "kill" -> nodes + " restarted";
       case "pause" -> nodes + " resumed";
       case "disconnect" -> nodes + " reconnected";
       case "member" -> nodes + " added to the cluster again";
@@ -81,6 +89,26 @@ public final class FaultDescription {
    */
   public static String shape(FaultWindow fault) {
     return fault.detail().split(" ", 2)[0];
+  }
+
+  /** Returns whether the fault keeps its targets down, and then starts them again. */
+  public static boolean restarts(FaultWindow fault) {
+    return !fault.targets().isEmpty() && (fault.fault().equals("kill") || !change(fault).isEmpty());
+  }
+
+  /**
+   * Returns a format for an upgrade or a corruption, and otherwise an empty string. The variant
+   * tells these from custom faults of the same name.
+   */
+  private static String change(FaultWindow fault) {
+    return switch (fault.fault() + ":" + shape(fault)) {
+      case "upgrade:forward" -> "%s upgraded";
+      case "upgrade:rollback" -> "%s rolled back";
+      case "corrupt:bit-flip" -> "bits flipped in a file of %s";
+      case "corrupt:truncate" -> "a file of %s truncated";
+      case "corrupt:restore" -> "a file of %s replaced by an old copy";
+      default -> "";
+    };
   }
 
   private static String partition(FaultWindow fault, String nodes) {

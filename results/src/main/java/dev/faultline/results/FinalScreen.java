@@ -3,6 +3,10 @@ package dev.faultline.results;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.text.FullDisk;
 import dev.faultline.results.text.NumberText;
@@ -54,6 +58,7 @@ final class FinalScreen {
       FaultCoverage.gaps(run.nodes(), finished.history())
           .ifPresent(gaps -> screen.text("not hit", ScreenText.withoutLongLists(gaps)));
     }
+    restarts();
     overload();
     if (!run.describeSystem().equals(run.system())) {
       screen.text("system", run.describeSystem());
@@ -213,10 +218,14 @@ final class FinalScreen {
   }
 
   private void list(String label, List<String> entries) {
+    list(label, entries, "results.json");
+  }
+
+  private void list(String label, List<String> entries, String file) {
     entries.stream().limit(MAX_LISTED).forEach(entry -> screen.text(label, entry));
     if (entries.size() > MAX_LISTED) {
       String left = NumberText.count(entries.size() - MAX_LISTED);
-      screen.text(label, "… and " + left + " more, in results.json");
+      screen.text(label, "… and " + left + " more, in " + file);
     }
   }
 
@@ -258,6 +267,33 @@ final class FinalScreen {
     return after
         + NumberText.duration(median)
         + (median.equals(max) ? "" : " median, " + NumberText.duration(max) + " max");
+  }
+
+  /** Shows the upgrade, the damaged files, and the nodes that refused to run. */
+  private void restarts() {
+    History history = finished.history();
+    FaultWindows nemesis = FaultWindows.of(history);
+    long endNanos = history.size() == 0 ? 0 : history.timeNanos(history.size() - 1);
+    VersionTimeline.of(nemesis).summary(endNanos).ifPresent(text -> screen.text("upgrade", text));
+    List<String> damage = new ArrayList<>();
+    List<String> refusals = new ArrayList<>();
+    for (Phase phase : nemesis.phases()) {
+      String where =
+          Members.text(phase.value(), "node")
+              + " at "
+              + ScreenText.unbroken(NumberText.roundedSeconds(phase.timeNanos()));
+      if (phase.name().equals(Phase.CORRUPTED)) {
+        damage.add(where + ": " + Members.text(phase.value(), "damage"));
+      } else if (phase.name().equals(Phase.REFUSED)) {
+        refusals.add(
+            where
+                + (Members.text(phase.value(), "after").equals("rollback")
+                    ? ": exited after its rollback, and was upgraded again"
+                    : ": exited on its damaged data, and was not expected to recover"));
+      }
+    }
+    list("corrupted", damage, "history.ndjson");
+    list("refused", refusals, "history.ndjson");
   }
 
   /** The headline of an UNKNOWN run already mentions an overloaded machine. */

@@ -1,5 +1,8 @@
 package dev.faultline.results;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
@@ -15,8 +18,14 @@ import org.jspecify.annotations.Nullable;
  * classified its errors. Immutable.
  *
  * @param errorTable the rules that classified errors as definite or indefinite, in matching order
+ * @param nodeVersions the version of each node over time; null unless the run had an upgrade
  */
-public record RunResults(int version, List<Check> checks, List<ErrorRow> errorTable) {
+public record RunResults(
+    int version,
+    List<Check> checks,
+    List<ErrorRow> errorTable,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(JsonInclude.Include.NON_NULL)
+        @Nullable List<VersionTimeline.Period> nodeVersions) {
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
@@ -68,7 +77,14 @@ public record RunResults(int version, List<Check> checks, List<ErrorRow> errorTa
       String status, String text, boolean unsentOnly, String code, boolean definite, String why) {}
 
   public static RunResults of(List<CheckResult> results, List<ErrorRow> errorTable) {
-    return new RunResults(VERSION, results.stream().map(Check::of).toList(), errorTable);
+    return new RunResults(VERSION, results.stream().map(Check::of).toList(), errorTable, null);
+  }
+
+  /** Returns a copy that includes the nodes' versions, if the run had an upgrade. */
+  public RunResults with(VersionTimeline versions) {
+    return versions.periods().isEmpty()
+        ? this
+        : new RunResults(version, checks, errorTable, versions.periods());
   }
 
   public void write(Path file) throws IOException {

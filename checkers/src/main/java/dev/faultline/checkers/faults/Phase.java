@@ -64,6 +64,18 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   /** The member of {@link #POWER_FAILED} that lists the nodes. */
   public static final String NODES = "nodes";
 
+  /**
+   * A node has the original or the upgraded version from now on. The phase is repeated once the
+   * node has reported its version number.
+   */
+  public static final String VERSION = "version";
+
+  /** A data file of a node was damaged on purpose. */
+  public static final String CORRUPTED = "corrupted";
+
+  /** A node exited after a corruption or a rollback, which it is allowed to do. */
+  public static final String REFUSED = "refused";
+
   /** A node exited unexpectedly. */
   public static final String EXITED = "exited";
 

@@ -238,10 +238,15 @@ public final class LogsChecker implements Checker {
 
     static List<Finding> in(History history, Path logs) throws IOException {
       Map<Kind, Integer> first = new LinkedHashMap<>();
+      Map<String, Integer> damagedAt = new LinkedHashMap<>(); // Failing on damaged data is allowed.
+      FaultWindows.of(history).phases().stream()
+          .filter(phase -> phase.name().equals(Phase.CORRUPTED))
+          .forEach(
+              phase -> damagedAt.putIfAbsent(Members.text(phase.value(), "node"), phase.event()));
       for (int i = 0; i < history.size() && first.size() < MOST; i++) {
         OperationError error = history.type(i) == EventType.INVOKE ? null : history.error(i);
         String node = history.node(i);
-        if (error != null && node != null) {
+        if (error != null && node != null && i < damagedAt.getOrDefault(node, Integer.MAX_VALUE)) {
           int event = i;
           mistake(error.message())
               .ifPresent(text -> first.putIfAbsent(new Kind(node, text), event));

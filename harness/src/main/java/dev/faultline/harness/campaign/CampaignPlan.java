@@ -15,9 +15,12 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SystemChoice;
+import dev.faultline.harness.scenario.UpgradeSettings;
+import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.campaign.Cell;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +49,8 @@ public final class CampaignPlan {
           ClusterSettings.DEVIATION,
           ClusterSettings.PROGRAM,
           ClusterSettings.IMAGE,
-          ClusterSettings.ARGUMENTS);
+          ClusterSettings.ARGUMENTS,
+          UpgradeSettings.UPGRADE_TO);
 
   private static final int MAX_CELLS = 100_000;
   private static final int MAX_PLACE_LENGTH = 80;
@@ -61,9 +65,17 @@ public final class CampaignPlan {
   private final List<Cell> cells = new ArrayList<>();
   private final Map<String, Scenario> provisional = new LinkedHashMap<>();
   private final List<String> leftOut = new ArrayList<>();
+  private final List<String> withoutUpgrade = new ArrayList<>();
+  private final boolean hasUpgradeEntries;
   private final Set<String> places = new HashSet<>();
 
-  private CampaignPlan(Map<ScenarioKey<?>, String> stronger, Seed seed) {
+  private CampaignPlan(CampaignFile file, Map<ScenarioKey<?>, String> stronger, Seed seed) {
+    this.hasUpgradeEntries =
+        file.parts().stream()
+            .anyMatch(part ->
+                isUpgradeEntry(part.common())
+                    || part.axes().stream()
+                        .anyMatch(axis -> isUpgradeEntry(axis.getFirst().given())));
     this.stronger = stronger;
     this.seed = seed;
   }
@@ -73,8 +85,10 @@ public final class CampaignPlan {
    *
    * @param leftOut the configurations that are skipped because their system lacks the requested
    *     deviation (injected bug)
+   * @param withoutUpgrade the configurations that are skipped because they need {@code
+   *     --upgrade-to}
    */
-  public record Planned(List<Cell> cells, List<String> leftOut) {}
+  public record Planned(List<Cell> cells, List<String> leftOut, List<String> withoutUpgrade) {}
 
   /**
    * Expands {@code file} into cells.
@@ -84,7 +98,7 @@ public final class CampaignPlan {
    * @throws UserError if any configuration cannot be run
    */
   public static Planned of(CampaignFile file, Map<ScenarioKey<?>, String> stronger, Seed seed) {
-    CampaignPlan plan = new CampaignPlan(stronger, seed);
+    CampaignPlan plan = new CampaignPlan(file, stronger, seed);
     for (Part part : file.parts()) {
       plan.add(part, file.name());
     }
@@ -97,7 +111,13 @@ public final class CampaignPlan {
               + stronger.get(ClusterSettings.DEVIATION)
               + "'; see 'list deviations'");
     }
-    return new Planned(List.copyOf(plan.cells), List.copyOf(plan.leftOut));
+    if (plan.cells.isEmpty() && !plan.withoutUpgrade.isEmpty()) {
+      throw new UserError(
+          "--" + UpgradeSettings.UPGRADE_TO.word(),
+          "is required, because this campaign has only upgrade tests");
+    }
+    return new Planned(
+        List.copyOf(plan.cells), List.copyOf(plan.leftOut), List.copyOf(plan.withoutUpgrade));
   }
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
@@ -166,13 +186,18 @@ public final class CampaignPlan {
               + place
               + "' is too long; give the matrix entry a 'name' and fewer values");
     }
-    Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(stronger)));
+    Map<ScenarioKey<?>, String> overrides = overrides(given);
+    Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(overrides)));
+    if (isUpgradeEntry(given) && scenario.upgrade().target().isEmpty()) {
+      withoutUpgrade.add(place);
+      return;
+    }
     if (stronger.containsKey(ClusterSettings.DEVIATION) && !supportsDeviation(scenario)) {
       leftOut.add(place);
       return;
     }
     validate(place, scenario);
-    Map<String, String> options = options(given, scenario);
+    Map<String, String> options = options(given, overrides, scenario);
     if (scenario.provisional().isPresent()) {
       provisional.put(place, scenario);
     }
@@ -181,6 +206,37 @@ public final class CampaignPlan {
       Seed runSeed = part.seeds().get(repetition - 1).orElse(drawn);
       cells.add(cell(place, repetition, runSeed, scenario, options));
     }
+  }
+
+  /** Returns whether a part of the matrix is meant for {@code --upgrade-to}. */
+  private static boolean isUpgradeEntry(GivenOptions given) {
+    return given.text(UpgradeSettings.ROLLBACK).isPresent();
+  }
+
+  /**
+   * Returns the command-line options for a configuration. If the campaign has entries for upgrades,
+   * only those are upgraded. The others test the new version alone, if they can run it.
+   */
+  private Map<ScenarioKey<?>, String> overrides(GivenOptions given) {
+    String target = stronger.get(UpgradeSettings.UPGRADE_TO);
+    if (target == null || !hasUpgradeEntries || isUpgradeEntry(given)) {
+      return stronger;
+    }
+    Map<ScenarioKey<?>, String> overrides = new LinkedHashMap<>(stronger);
+    overrides.keySet().removeAll(UpgradeSettings.KEYS);
+    Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(overrides)));
+    String version = target.replaceFirst("^.*:", "");
+    if (Files.exists(Path.of(target))) {
+      overrides.put(ClusterSettings.PROGRAM, target);
+    } else if (scenario.system() instanceof SystemChoice.BuiltIn builtIn
+        && version.matches("\\d.*")
+        && (version.equals(target) || scenario.cluster().kind() != ClusterKind.DOCKER)) {
+      overrides.put(
+          ClusterSettings.SYSTEM, BuiltInSystems.withoutVersion(builtIn.name()) + ":" + version);
+    } else {
+      overrides.put(ClusterSettings.IMAGE, target);
+    }
+    return overrides;
   }
 
   private static boolean supportsDeviation(Scenario scenario) {
@@ -204,10 +260,11 @@ public final class CampaignPlan {
   }
 
   /** Returns the explicitly given options in their stored spelling, with absolute paths. */
-  private Map<String, String> options(GivenOptions given, Scenario scenario) {
+  private Map<String, String> options(
+      GivenOptions given, Map<ScenarioKey<?>, String> overrides, Scenario scenario) {
     Map<String, String> options = new LinkedHashMap<>();
     for (ScenarioKey<?> key : scenario.allKeys()) {
-      String override = stronger.get(key);
+      String override = overrides.get(key);
       (override == null ? given.text(key) : Optional.of(override))
           .ifPresent(text -> options.put(key.storedWord(), key.storedText(text)));
     }

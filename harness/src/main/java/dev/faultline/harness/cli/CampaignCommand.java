@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import static dev.faultline.workloads.Option.numberBetween;
 
+import dev.faultline.checkers.Counted;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.campaign.AcceptedFindings;
@@ -200,6 +201,11 @@ final class CampaignCommand extends FaultlineCommand {
       screen.note(
           "skipped, because their systems do not have this deviation: "
               + String.join(", ", plan.leftOut()));
+    }
+    if (!plan.withoutUpgrade().isEmpty()) {
+      screen.note(
+          "skipped, because they need --upgrade-to: "
+              + Counted.of(plan.withoutUpgrade().size(), "configuration"));
     }
     List<Cell> cells = plan.cells();
     Optional<Duration> budget = file.time();

@@ -12,6 +12,7 @@ import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.results.text.ShellCommand;
@@ -41,7 +42,12 @@ final class ScenarioOptions {
       ImmutableMap.of(
           "run", List.of(),
           "hunt", List.of(ClusterSettings.LINKS, ClusterSettings.TLS),
-          "compare", List.of(ClusterSettings.SYSTEM, ClusterSettings.DEVIATION),
+          "compare",
+              List.of(
+                  ClusterSettings.SYSTEM,
+                  ClusterSettings.DEVIATION,
+                  UpgradeSettings.UPGRADE_TO,
+                  UpgradeSettings.ROLLBACK),
           "campaign", List.of(Scenario.NAME),
           "doctor",
               List.of(
@@ -51,7 +57,10 @@ final class ScenarioOptions {
                   FaultSettings.EVERY,
                   FaultSettings.FOR,
                   FaultSettings.PLAN,
-                  FaultSettings.WIPE_ON_RESTART));
+                  FaultSettings.WIPE_ON_RESTART,
+                  FaultSettings.CORRUPT_FILES,
+                  UpgradeSettings.UPGRADE_TO,
+                  UpgradeSettings.ROLLBACK));
 
   /** The keys that the help of {@code doctor} lists. It refers to {@code run} for the others. */
   private static final List<ScenarioKey<?>> LISTED_BY_DOCTOR =

@@ -1,5 +1,8 @@
 package dev.faultline.harness.nemesis;
 
+import dev.faultline.nemeses.Damage;
+import java.util.Optional;
+
 /**
  * Receives the actions and observations of the nemesis. All methods are called on the event loop.
  */
@@ -23,7 +26,9 @@ public interface FaultLog {
   /** Called when an action that removes a fault has failed, so the fault may still be active. */
   default void removalFailed(String error) {}
 
-  /** Called when killing a node has failed, possibly while its unsynced writes were discarded. */
+  /**
+   * Called when killing a node or changing its files has failed, which may have damaged its data.
+   */
   default void killFailed(String error) {}
 
   /**
@@ -34,6 +39,16 @@ public interface FaultLog {
 
   /** Called when everything that fault {@code id} affected has been observed to work again. */
   default void healed(String id) {}
+
+  /**
+   * Called when {@code node} is given a version, and again when it has reported that version.
+   *
+   * @param upgraded whether it is the new version
+   */
+  default void version(String node, boolean upgraded, Optional<String> reported) {}
+
+  /** Called when a data file of {@code node} has been damaged. */
+  default void corrupted(String node, Damage damage) {}
 
   /** Called when a node's process is found to have exited unexpectedly. Called once per node. */
   void nodeExited(String node);

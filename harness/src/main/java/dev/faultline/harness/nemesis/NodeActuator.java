@@ -68,7 +68,11 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     runner.call(
         () -> cluster.condition(node),
         PlanRunner.ANSWERED_WITHIN,
-        (observed, unused) -> {
+        (reported, unused) -> {
+          NodeCondition observed =
+              reported == NodeCondition.EXITED && runner.restarts.mayRestart(node)
+                  ? NodeCondition.DOWN
+                  : reported;
           if (observed != null) {
             runner.found.put(node, observed);
           }

@@ -59,6 +59,7 @@ public final class PlanRunner {
   final FaultLog log;
   final LeaderFinder leaders;
   final ClusterReconciler reconciler;
+  final Restarts restarts;
 
   /** The fault kinds that have been observed to take effect at least once. */
   final Set<FaultKind> seen = new HashSet<>();
@@ -73,11 +74,11 @@ public final class PlanRunner {
   final Map<String, NodeCondition> found = new HashMap<>();
 
   /** Whether a node that a fault has crashed loses all of its data before it is restarted. */
-  boolean wipesOnRestart;
+  final boolean wipesOnRestart;
 
   private final FaultPlan plan;
   private final LeaderFinder.Watch watch;
-  private final Map<String, StepRun> runs = new LinkedHashMap<>();
+  private final Map<String, Step> runs = new LinkedHashMap<>();
   private final List<FaultStep> awaitingTrigger = new ArrayList<>();
   private final List<Scheduler.Timer> timers = new ArrayList<>();
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
@@ -91,6 +92,12 @@ public final class PlanRunner {
     this(loop, cluster, CustomFaults.NONE, plan, log);
   }
 
+  /** Creates a runner with the default settings for restarts. */
+  public PlanRunner(
+      Scheduler loop, Cluster cluster, CustomFaults customFaults, FaultPlan plan, FaultLog log) {
+    this(loop, cluster, customFaults, plan, log, RestartSettings.DEFAULT);
+  }
+
   /**
    * Creates a runner.
    *
@@ -98,7 +105,12 @@ public final class PlanRunner {
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support the plan
    */
   public PlanRunner(
-      Scheduler loop, Cluster cluster, CustomFaults customFaults, FaultPlan plan, FaultLog log) {
+      Scheduler loop,
+      Cluster cluster,
+      CustomFaults customFaults,
+      FaultPlan plan,
+      FaultLog log,
+      RestartSettings settings) {
     this.roles = cluster.roles();
     plan.check(
         cluster.nodes(), new SupportedFaults(roles, cluster.capabilities(), customFaults.offers()));
@@ -107,14 +119,16 @@ public final class PlanRunner {
     this.customFaults = customFaults;
     this.plan = plan;
     this.log = log;
+    this.wipesOnRestart = settings.wipes();
+    this.restarts = new Restarts(this, settings);
     this.leaders = new LeaderFinder(this);
     this.reconciler = new ClusterReconciler(this);
     this.watch = new LeaderFinder.Watch(loop, leaders, () -> observed(new Trigger.LeaderChanged()));
   }
 
-  /** Makes every node that a fault crashes restart without its data. Call before {@link #begin}. */
-  public void wipeOnRestart() {
-    wipesOnRestart = true;
+  /** Returns the state of the plan's upgrade and corruptions. */
+  public Restarts restarts() {
+    return restarts;
   }
 
   /** Sets the listener that is called on the loop with each node that has been restarted. */
@@ -129,8 +143,11 @@ public final class PlanRunner {
    *     in plan order; never fails
    */
   public CompletionStage<List<FaultRecord>> begin() {
+    restarts.begin();
     for (FaultStep step : plan.steps()) {
-      runs.put(step.id(), new StepRun(step, this));
+      runs.put(
+          step.id(),
+          Restarts.handles(step.fault()) ? restarts.create(step) : new StepRun(step, this));
       switch (step.trigger()) {
         case Trigger.At(Duration since) -> strikeAfter(step, since);
         case Trigger.After unused -> awaitingTrigger.add(step);
@@ -170,7 +187,7 @@ public final class PlanRunner {
 
   /** Returns the current record of every step, in plan order. Must be called on the loop. */
   public List<FaultRecord> records() {
-    return runs.values().stream().map(StepRun::record).toList();
+    return runs.values().stream().map(Step::record).toList();
   }
 
   /**
@@ -204,7 +221,7 @@ public final class PlanRunner {
     watch.stop();
     timers.forEach(Scheduler.Timer::cancel);
     awaitingTrigger.clear();
-    runs.values().forEach(StepRun::abort);
+    runs.values().forEach(Step::abort);
     reconciler.clear(settled -> checkEverything(settled.errors()));
   }
 
@@ -227,7 +244,10 @@ public final class PlanRunner {
             missing -> {
               List<String> troubles = new ArrayList<>(errors);
               troubles.addAll(missing);
-              exited.stream().sorted().forEach(node -> troubles.add(node + " has exited"));
+              exited.stream()
+                  .filter(node -> !restarts.mayRefuse(node))
+                  .sorted()
+                  .forEach(node -> troubles.add(node + " has exited"));
               List<CompletableFuture<List<String>>> waiters = List.copyOf(awaitingHeal);
               awaitingHeal.clear();
               waiters.forEach(waiter -> waiter.complete(List.copyOf(troubles)));
@@ -236,9 +256,16 @@ public final class PlanRunner {
   }
 
   private void strikeAfter(FaultStep step, Duration delay) {
-    StepRun run = runs.get(step.id());
-    if (run != null && !stopped) {
-      timers.add(loop.after(delay.toNanos(), run::strike));
+    Step run = runs.get(step.id());
+    if (run != null) {
+      schedule(delay, run::strike);
+    }
+  }
+
+  /** Runs {@code task} after {@code delay}, unless all faults are healed first. */
+  void schedule(Duration delay, Runnable task) {
+    if (!stopped) {
+      timers.add(loop.after(delay.toNanos(), task));
     }
   }
 
@@ -261,20 +288,23 @@ public final class PlanRunner {
   }
 
   void finishIfAllEnded() {
-    if (runs.values().stream().allMatch(StepRun::ended)) {
+    if (runs.values().stream().allMatch(Step::ended)) {
       finished.complete(records());
     }
   }
 
   void exited(String node) {
-    if (exited.add(node)) {
+    // The cluster reports a refusal itself, with its exit code.
+    if (!restarts.mayRefuse(node) && exited.add(node)) {
       log.nodeExited(node);
     }
   }
 
   void restarted(String node) {
     unheard.add(node);
+    restarts.restarted(node);
     onRestart.accept(node);
+
     observed(new Trigger.NodeRestarted(node));
   }
 

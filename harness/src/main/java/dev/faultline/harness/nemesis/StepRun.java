@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * kind is extended likewise if other faults masked it, because a run in which a planned kind was
  * never observed proves nothing.
  */
-final class StepRun {
+final class StepRun implements Step {
 
   private enum State {
     WAITING,
@@ -51,15 +51,18 @@ final class StepRun {
     this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
   }
 
-  FaultRecord record() {
+  @Override
+  public FaultRecord record() {
     return record;
   }
 
-  boolean ended() {
+  @Override
+  public boolean ended() {
     return state == State.ENDED;
   }
 
-  void strike() {
+  @Override
+  public void strike() {
     if (state != State.WAITING) {
       return;
     }
@@ -219,8 +222,8 @@ final class StepRun {
     end();
   }
 
-  /** Ends the step because all faults are being healed. The caller restores the links and nodes. */
-  void abort() {
+  @Override
+  public void abort() {
     switch (state) {
       case WAITING -> {
         record = record.with(Effect.SKIPPED, "the main phase ended before it began");

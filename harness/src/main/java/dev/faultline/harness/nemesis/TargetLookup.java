@@ -192,7 +192,8 @@ final class TargetLookup {
       case PAUSED ->
           step.fault().kind() != StandardFault.PAUSE
               && !(step.fault().kind() instanceof CustomFault); // A paused node cannot respond.
-      case RUNNING -> true;
+      // A node that is shutting down for its upgrade would exit under the fault.
+      case RUNNING -> !runner.reconciler.faults().isShuttingDown(node);
       // If the state is unknown, targeting a dead node is better than skipping a running one.
       case null -> true;
     };

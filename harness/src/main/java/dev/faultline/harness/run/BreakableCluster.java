@@ -82,7 +82,24 @@ record BreakableCluster(
   }
 
   private static boolean hasCustomFaults(Scenario scenario, LoadedSystem loaded) {
-    return asked(scenario, loaded.plan()).anyMatch(CustomFault.class::isInstance);
+    return asked(scenario, loaded.plan())
+        .anyMatch(kind -> kind instanceof CustomFault || hasCustomNamesake(kind, loaded));
+  }
+
+  private static boolean hasCustomNamesake(FaultKind kind, LoadedSystem loaded) {
+    return CustomFault.isName(kind.word())
+        && loaded.faults(loaded.system(), List.of()).stream()
+            .anyMatch(fault -> fault.name().equals(kind.word()));
+  }
+
+  /** Returns whether the faults or the plan name the built-in fault {@code upgrade}. */
+  boolean asksForUpgrade() {
+    SupportedFaults supported = supported(links());
+    return given
+        .map(plan -> plan.kinds().contains(StandardFault.UPGRADE))
+        .orElseGet(() ->
+            scenario.faults().kinds().stream()
+                .anyMatch(spec -> supported.resolve(spec).kind() == StandardFault.UPGRADE));
   }
 
   Platform platform() {
@@ -265,13 +282,22 @@ record BreakableCluster(
 
   private FaultPlan draw(SupportedFaults supported, List<String> remarks) {
     FaultSettings faults = scenario.faults();
+    List<FaultSpec> kinds =
+        new ArrayList<>(faults.kinds().stream().map(supported::resolve).distinct().toList());
+    // The steps of an upgrade are not drawn one by one; see UpgradeSetup.
+    kinds.remove(new FaultSpec(StandardFault.UPGRADE, Optional.empty()));
+    if (kinds.stream().anyMatch(spec -> spec.kind() == StandardFault.UPGRADE)) {
+      throw new PlanException(
+          "a variant or target of upgrade can be named only in a plan",
+          "Use --upgrade-to, and --upgrade-rollback to roll back.");
+    }
     PlanGenerator.Drawn drawn =
         PlanGenerator.draw(
             scenario.seed().fork("faults").random(),
             new PlanGenerator.Settings(
                 scenario.cluster().nodeNames(),
                 supported,
-                faults.kinds().stream().distinct().toList(),
+                kinds,
                 faults.every(),
                 faults.lasting(),
                 scenario.load().duration(),

@@ -242,7 +242,9 @@ record ClusterPhase(
         return; // The signal that interrupted the harness may have reached its children too.
       }
       LogTail log = environment.log(exit.node());
-      if (request.system().isEnvironmentFailure(exit.exitCode())
+      // Damaged data can make a node fail in any way.
+      boolean mayBeDamaged = request.plan().nodesOf(StandardFault.CORRUPT).contains(exit.node());
+      if ((request.system().isEnvironmentFailure(exit.exitCode()) && !mayBeDamaged)
           || (log.reportsFullDisk() && !request.plan().kinds().contains(StandardFault.DISK))
           || log.reportsPortInUse()) {
         interruptions.lose("the machine failed node " + exit.node() + ": " + log.lastLine());

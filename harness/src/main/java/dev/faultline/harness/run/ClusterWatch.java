@@ -1,6 +1,7 @@
 package dev.faultline.harness.run;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.loop.Defects;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -168,18 +170,25 @@ final class ClusterWatch {
    * leader follow the same one. Fails like {@link #until}.
    */
   CompletionStage<?> untilReady(List<Role> roles, Duration patience) {
-    return until(() -> unready(roles), patience, unmet -> unmet);
+    return untilReady(roles, patience, ImmutableSet.of());
   }
 
-  private CompletionStage<String> unready(List<Role> roles) {
+  /** Like {@link #untilReady(List, Duration)}, but does not wait for {@code damaged} nodes. */
+  CompletionStage<?> untilReady(List<Role> roles, Duration patience, Set<String> damaged) {
+    return until(() -> unready(roles, damaged), patience, unmet -> unmet);
+  }
+
+  private CompletionStage<String> unready(List<Role> roles, Set<String> damaged) {
     CompletionStage<String> unmet = CompletableFuture.completedFuture("");
     for (Role role : roles) {
+      List<String> expected =
+          role.nodes().stream().filter(node -> !damaged.contains(node)).toList();
       CompletionStage<String> ofRole =
-          unhealthy(role.nodes(), failure -> true)
+          unhealthy(expected, failure -> true)
               .thenCompose(unhealthy ->
                   unhealthy.isEmpty() && role.reportsLeader()
                       ? look(role.nodes())
-                          .thenApply(view -> view.missing(1, role.nodes()))
+                          .thenApply(view -> view.without(damaged).missing(1, expected))
                           .thenApply(missing ->
                               missing.isEmpty() ? "" : "in " + role.name() + ", " + missing)
                       : CompletableFuture.completedFuture(unhealthy));
@@ -287,6 +296,20 @@ final class ClusterWatch {
       return statuses.stream()
           .filter(NodeStatus::claimsLeadership)
           .max(Comparator.comparingLong(NodeStatus::term));
+    }
+
+    /** Leaves out the statuses of {@code damaged} nodes, unless one of them is the only leader. */
+    ClusterView without(Set<String> damaged) {
+      boolean hasOtherLeader =
+          statuses.stream()
+              .anyMatch(status -> status.claimsLeadership() && !damaged.contains(status.node()));
+      return new ClusterView(
+          statuses.stream()
+              .filter(status ->
+                  !damaged.contains(status.node())
+                      || (status.claimsLeadership() && !hasOtherLeader))
+              .toList(),
+          defect);
     }
 
     long highestCommit() {

@@ -8,6 +8,8 @@ import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
+import dev.faultline.harness.nemesis.Restarts;
+import dev.faultline.nemeses.Damage;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -29,6 +31,9 @@ final class FaultReporter implements FaultLog {
     default void injecting() {}
 
     default void nodeExited(String node) {}
+
+    /** See {@link FaultLog#version}. */
+    default void version(String node, boolean upgraded, Optional<String> reported) {}
 
     /** Called when the run cannot continue, because a node may have been left with damaged data. */
     default void abort(String reason) {}
@@ -138,6 +143,17 @@ final class FaultReporter implements FaultLog {
   }
 
   @Override
+  public void version(String node, boolean upgraded, Optional<String> reported) {
+    listener.version(node, upgraded, reported);
+  }
+
+  @Override
+  public void corrupted(String node, Damage damage) {
+    recorder.record(NemesisEvents.corrupted(scheduler.nowNanos(), node, damage));
+    screen.accept(node + ": " + damage.description());
+  }
+
+  @Override
   public void trouble(String what) {
     screen.accept("fault " + what);
   }
@@ -170,6 +186,9 @@ final class FaultReporter implements FaultLog {
   }
 
   private static String outcome(FaultRecord fault) {
+    if (fault.effect() == Effect.EFFECTIVE && Restarts.handles(fault.fault())) {
+      return "node restarted: " + words(fault); // Its change stays.
+    }
     return fault.effect() == Effect.EFFECTIVE
         ? "fault healed: " + words(fault)
         : "fault ended: " + words(fault) + ", " + fault.effect().word() + reason(fault);

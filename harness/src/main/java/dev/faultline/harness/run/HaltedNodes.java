@@ -51,7 +51,11 @@ final class HaltedNodes {
   void started(FaultRecord fault) {
     FaultKind kind = fault.fault().kind();
     boolean halts = kind == StandardFault.KILL || kind == StandardFault.PAUSE;
-    boolean restarts = kind == StandardFault.MEMBER || kind instanceof CustomFault;
+    boolean restarts =
+        kind == StandardFault.MEMBER
+            || kind == StandardFault.UPGRADE
+            || kind == StandardFault.CORRUPT
+            || kind instanceof CustomFault;
     if (fault.effect() == Effect.PENDING && (halts || restarts)) {
       active.put(fault.id(), new Halt(fault.targets(), halts));
     }

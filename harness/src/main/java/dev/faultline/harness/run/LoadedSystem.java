@@ -82,7 +82,7 @@ record LoadedSystem(
       Optional<FaultPlan> plan =
           file.isPresent() ? Optional.of(RunSetup.readPlan(file.get())) : Optional.empty();
       return new LoadedSystem(
-          system(scenario, plan, plugins),
+          system(scenario, plan, Optional.empty(), plugins),
           cluster.plugins().isEmpty() ? WorkloadCatalog.ofClassPath() : WorkloadCatalog.in(plugins),
           plan,
           plugins);
@@ -92,8 +92,14 @@ record LoadedSystem(
     }
   }
 
+  /** Returns this system in another {@code version}, which its file must allow. */
+  LoadedSystem inVersion(Scenario scenario, String version) {
+    return new LoadedSystem(
+        system(scenario, plan, Optional.of(version), plugins), workloads, plan, plugins);
+  }
+
   private static SystemUnderTest system(
-      Scenario scenario, Optional<FaultPlan> plan, ClassLoader plugins) {
+      Scenario scenario, Optional<FaultPlan> plan, Optional<String> version, ClassLoader plugins) {
     ClusterSettings cluster = scenario.cluster();
     String name = cluster.system();
     List<String> arguments = new ArrayList<>(cluster.options().arguments());
@@ -105,12 +111,13 @@ record LoadedSystem(
       return switch (scenario.system()) {
         case SystemChoice.Composed(var compose) -> compose.system(plugins);
         case SystemChoice.Described(Path file) ->
-            SystemFile.read(file, Optional.empty(), arguments, plugins);
+            SystemFile.read(file, version, arguments, plugins);
         case SystemChoice.Unreadable file -> throw file.cause();
         case SystemChoice.JavaClass unused ->
             Plugins.instance(SystemUnderTest.class, name, "system", plugins);
         case SystemChoice.BuiltIn builtIn ->
-            SystemFile.read(builtIn.path(), BuiltInSystems.version(name), arguments, plugins);
+            SystemFile.read(
+                builtIn.path(), version.or(() -> BuiltInSystems.version(name)), arguments, plugins);
         case SystemChoice.Registered unused ->
             (cluster.plugins().isEmpty() ? Systems.ofClassPath() : Systems.in(plugins)).named(name);
       };

@@ -153,7 +153,8 @@ final class LocalEnvironment implements RunEnvironment {
                 .certificates()
                 .map(certificates ->
                     new NodeCertificates(certificates, RunFiles.certificates(directory))),
-            needs.contains(Capability.DISK));
+            needs.contains(Capability.DISK),
+            request.upgrade());
     try {
       deleteTraces();
       if (request.certificates().isPresent()) {

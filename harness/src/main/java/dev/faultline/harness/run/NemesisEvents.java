@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.results.FaultCoverage;
 import dev.faultline.results.WallReading;
 import java.time.Instant;
@@ -146,6 +147,48 @@ public final class NemesisEvents {
     return phase(
         timeNanos,
         exit.about().equals(About.NOTHING) ? end : end.with(Phase.ABOUT, exit.about().json()));
+  }
+
+  /**
+   * Returns the event for the version of a node.
+   *
+   * @param source the program, image or version number that the user gave for it
+   */
+  static Event version(
+      long timeNanos, String node, boolean upgraded, String source, Optional<String> reported) {
+    Json.Obj value =
+        of(Phase.VERSION)
+            .with("node", Json.of(node))
+            .with("upgraded", Json.of(upgraded))
+            .with("source", Json.of(source));
+    return phase(
+        timeNanos, reported.map(text -> value.with("reported", Json.of(text))).orElse(value));
+  }
+
+  static Event corrupted(long timeNanos, String node, Damage damage) {
+    List<Json> ranges =
+        damage.ranges().stream()
+            .<Json>map(range ->
+                new Json.Obj(Map.of("offset", Json.of(range.offset())))
+                    .with("length", Json.of(range.length())))
+            .toList();
+    return phase(
+        timeNanos,
+        of(Phase.CORRUPTED)
+            .with("node", Json.of(node))
+            .with("file", Json.of(damage.file()))
+            .with("bytes", new Json.Array(ranges))
+            .with("damage", Json.of(damage.description())));
+  }
+
+  /** Returns the event for an allowed exit {@code after} a "corruption" or a "rollback". */
+  static Event refused(long timeNanos, NodeExit exit, String after) {
+    return phase(
+        timeNanos,
+        of(Phase.REFUSED)
+            .with("node", Json.of(exit.node()))
+            .with("code", Json.of(exit.exitCode()))
+            .with("after", Json.of(after)));
   }
 
   /** Returns the event for a new assertion report from a program. */

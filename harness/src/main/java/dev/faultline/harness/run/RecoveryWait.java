@@ -2,10 +2,12 @@ package dev.faultline.harness.run;
 
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.interpreter.FinishedOperation;
 import dev.faultline.harness.loop.Defects;
+import dev.faultline.harness.run.ClusterWatch.ClusterView;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
@@ -69,6 +71,7 @@ final class RecoveryWait {
 
   private long healedNanos = Long.MAX_VALUE;
   private long written;
+  private Set<String> damaged = ImmutableSet.of();
   private Optional<String> doubt = Optional.empty();
   private List<String> notServing = List.of();
 
@@ -150,11 +153,14 @@ final class RecoveryWait {
   /**
    * Completes when the cluster has recovered, or after {@code patience} with a {@link
    * TimeoutException} that describes the unmet condition.
+   *
+   * @param damagedNodes the nodes whose data was corrupted, which need not recover
    */
-  CompletionStage<?> await(long nowNanos, Duration patience) {
+  CompletionStage<?> await(long nowNanos, Duration patience, Set<String> damagedNodes) {
+    damaged = damagedNodes;
     healedNanos = nowNanos;
     return watch
-        .untilReady(cluster.roles().supporting(), patience)
+        .untilReady(cluster.roles().supporting(), patience, damaged)
         .thenCompose(unused -> {
           CompletionStage<?> recovered =
               reportsStatus()
@@ -174,17 +180,24 @@ final class RecoveryWait {
     return notServing;
   }
 
+  private List<String> undamaged(List<String> nodes) {
+    return nodes.stream().filter(node -> !damaged.contains(node)).toList();
+  }
+
+  private CompletionStage<ClusterView> look() {
+    return watch.look().thenApply(view -> view.without(damaged));
+  }
+
   private CompletionStage<?> untilCaughtUp(Duration patience) {
-    return watch
-        .look()
+    return look()
         .thenCompose(atHeal -> {
           long target = Math.max(atHeal.highestCommit(), 1);
           return watch.until(
-              watch::look,
+              this::look,
               patience,
               view -> {
                 doubt = view.defect().map(defect -> "the status query threw " + defect);
-                return view.missing(target, nodes);
+                return view.missing(target, undamaged(nodes));
               });
         })
         .thenCompose(view ->
@@ -199,8 +212,7 @@ final class RecoveryWait {
    * leader may reject writes.
    */
   private CompletionStage<Map<String, Answer>> probeLeader() {
-    return watch
-        .look()
+    return look()
         .thenCompose(view ->
             probe(view.leader().map(NodeStatus::node).map(List::of).orElse(nodes), nextProbe()));
   }
@@ -241,11 +253,11 @@ final class RecoveryWait {
 
   /** Describes the highest level of service that too few nodes give; empty if there is none. */
   private String shortfall(Map<String, Answer> answers) {
-    notServing = nodesWithout(ServiceLevel.READS, answers);
+    notServing = undamaged(nodesWithout(ServiceLevel.READS, answers));
     for (ServiceLevel level :
         List.of(ServiceLevel.WRITES, ServiceLevel.READS, ServiceLevel.RESPONDS)) {
       if (lacks(level, answers)) {
-        List<String> lacking = nodesWithout(level, answers);
+        List<String> lacking = undamaged(nodesWithout(level, answers));
         List<String> regressed =
             lacking.stream().filter(node -> baseline.gave(node, level)).toList();
         String description = describe(regressed.isEmpty() ? lacking : regressed, answers);
@@ -260,6 +272,8 @@ final class RecoveryWait {
 
   private boolean lacks(ServiceLevel level, Map<String, Answer> answers) {
     int required = baseline.count(level);
+    int excused = (int) nodesWithout(level, answers).stream().filter(damaged::contains).count();
+    required = Math.max(Math.min(required, 1), required - excused);
     if (level == ServiceLevel.WRITES) {
       boolean canProbeWrites = !probeOperation().isReadOnly();
       required = canProbeWrites ? Math.max(required, baseline.writesAttempted() ? 1 : 0) : 0;

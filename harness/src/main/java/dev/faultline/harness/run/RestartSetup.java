@@ -52,6 +52,11 @@ final class RestartSetup {
     this.runner = runner;
   }
 
+  /** Gives up the setup of {@code node}, which has exited. */
+  void cancel(String node) {
+    Optional.ofNullable(pending.get(node)).ifPresent(result -> result.complete(Optional.empty()));
+  }
+
   /** Starts the setup of {@code node}, in place of one that is still running. */
   void restarted(String node) {
     List<SetupStep> ofNode = steps.stream().filter(step -> step.nodes().contains(node)).toList();

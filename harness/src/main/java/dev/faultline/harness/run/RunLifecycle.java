@@ -1,10 +1,13 @@
 package dev.faultline.harness.run;
 
+import com.google.common.collect.Sets;
+import dev.faultline.checkers.About;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
@@ -81,9 +84,14 @@ final class RunLifecycle {
   private final @Nullable CommandLoad commands;
 
   private final Set<String> exited = new LinkedHashSet<>();
+
+  /** The nodes that have exited after their data was damaged. */
+  private final Set<String> refusingDamage = new LinkedHashSet<>();
+
   private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
   private boolean recovered;
   private boolean stopped;
+  private final CompletableFuture<Boolean> stopping = new CompletableFuture<>();
   private long mainStartNanos;
   private long healStartNanos;
   private boolean inMainPhase;
@@ -108,7 +116,10 @@ final class RunLifecycle {
           if (!event.isNemesis()) {
             completions.merge(event.type(), 1L, Long::sum);
           }
-          recorder.record(event);
+          // A node that refuses its rollback very late may still be restarting.
+          if (!over || !event.isNemesis()) {
+            recorder.record(event);
+          }
         };
     this.environment = environment;
     this.listener = listener;
@@ -137,12 +148,11 @@ final class RunLifecycle {
                   faults.observe(finished);
                 }
                 : recovery::observe);
-    this.nemesis = new PlanRunner(scheduler, cluster, customFaults, request.plan(), faults);
+    this.nemesis =
+        new PlanRunner(
+            scheduler, cluster, customFaults, request.plan(), faults, request.restartSettings());
     this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, watch));
     nemesis.onRestart(setup::restarted);
-    if (request.scenario().faults().wipeOnRestart()) {
-      nemesis.wipeOnRestart();
-    }
     this.commands =
         CommandsWorkload.NAME.equals(request.workload().name())
             ? new CommandLoad(
@@ -168,6 +178,14 @@ final class RunLifecycle {
     }
 
     @Override
+    public void version(String node, boolean upgraded, Optional<String> reported) {
+      Upgrade upgrade = request.upgrade().orElseThrow();
+      String source = upgraded ? upgrade.to() : upgrade.from();
+      recorder.record(
+          NemesisEvents.version(scheduler.nowNanos(), node, upgraded, source, reported));
+    }
+
+    @Override
     public void abort(String reason) {
       stopNow(reason);
     }
@@ -180,6 +198,7 @@ final class RunLifecycle {
   CompletionStage<List<String>> lead() {
     return CompletableFuture.completedFuture(null)
         .thenComposeAsync(unused -> mainPhase(), scheduler::post)
+        .thenCompose(unused -> awaitRestarts())
         .thenCompose(unused -> heal())
         .thenCompose(unused -> finishSetup())
         .thenCompose(unused -> recover())
@@ -202,6 +221,7 @@ final class RunLifecycle {
         commands.stop();
       }
       watch.abandon(why);
+      stopping.complete(true);
     }
   }
 
@@ -237,15 +257,34 @@ final class RunLifecycle {
   }
 
   private void noteExit(NodeExit exit) {
-    if (over || !exited.add(exit.node())) {
+    if (over || exited.contains(exit.node())) {
       return;
     }
+    // An invariant of the simulator holds even on damaged data.
+    if (exit.about().equals(About.NOTHING) && nemesis.restarts().exited(exit.node())) {
+      noteRefusal(exit);
+      return;
+    }
+    exited.add(exit.node());
     announce("node " + exit.node() + " exited unexpectedly with code " + exit.exitCode());
     // After a failure of Faultline or the machine, an exit is no evidence against the system.
     faults.failedRemoval().ifPresent(why -> stopNow(exit.node() + " exited after " + why));
     if (!stopped) {
       recorder.record(NemesisEvents.exited(scheduler.nowNanos(), exit));
     }
+  }
+
+  private void noteRefusal(NodeExit exit) {
+    boolean isDamaged = nemesis.restarts().damaged().contains(exit.node());
+    if (isDamaged && !refusingDamage.add(exit.node())) {
+      return;
+    }
+    setup.cancel(exit.node());
+    String after = isDamaged ? "corruption" : "rollback";
+    announce(
+        "node %s exited with code %s after its %s, which is allowed"
+            .formatted(exit.node(), exit.exitCode(), after));
+    recorder.record(NemesisEvents.refused(scheduler.nowNanos(), exit, after));
   }
 
   private CompletionStage<?> mainPhase() {
@@ -298,6 +337,11 @@ final class RunLifecycle {
     scheduler.after(request.scenario().load().duration().toNanos(), () -> over.complete(null));
   }
 
+  /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */
+  private CompletionStage<?> awaitRestarts() {
+    return CompletableFuture.anyOf(nemesis.restarts().idle().toCompletableFuture(), stopping);
+  }
+
   private CompletionStage<?> heal() {
     inMainPhase = false;
     listener.phase("healing all faults");
@@ -331,7 +375,7 @@ final class RunLifecycle {
     listener.phase("waiting for recovery");
     LatenessMeter lateness = new LatenessMeter(scheduler);
     return recovery
-        .await(scheduler.nowNanos(), request.scenario().recovery())
+        .await(scheduler.nowNanos(), request.scenario().recovery(), nemesis.restarts().damaged())
         .handle((unused, failure) -> {
           long now = scheduler.nowNanos();
           long lateNanos = lateness.end();
@@ -383,7 +427,9 @@ final class RunLifecycle {
         scheduler.after(
             FINAL_WITHIN.toNanos(),
             () -> stopNow("the " + what + " took longer than " + FINAL_WITHIN.toSeconds() + " s"));
-    return (commands == null ? load.look(exited, recovered) : commands.conclude())
+    return (commands == null
+            ? load.look(Sets.union(exited, refusingDamage), recovered)
+            : commands.conclude())
         .thenRun(giveUp::cancel);
   }
 

@@ -22,6 +22,7 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunResults.ErrorRow;
 import dev.faultline.results.RunSummary;
+import dev.faultline.results.VersionTimeline;
 import dev.faultline.results.page.RunPage;
 import dev.faultline.results.text.ScreenStyle;
 import dev.faultline.results.text.ShellCommand;
@@ -167,7 +168,9 @@ public record RunReport(
   public void store() throws IOException {
     FinishedRun run = finished();
     run.summary().write(directory.runJson());
-    RunResults.of(results, about.errorTable()).write(directory.resultsJson());
+    RunResults.of(results, about.errorTable())
+        .with(VersionTimeline.of(FaultWindows.of(history)))
+        .write(directory.resultsJson());
     Files.writeString(directory.junitXml(), JunitXml.render(run));
     Files.writeString(directory.summaryMarkdown(), run.markdown());
     RunPage.write(directory.reportHtml(), run);

@@ -1,11 +1,14 @@
 package dev.faultline.harness.run;
 
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.ClusterFaults;
 import dev.faultline.harness.nemesis.CustomFaults;
+import dev.faultline.harness.nemesis.RestartSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.FaultProvider;
@@ -13,12 +16,15 @@ import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.RunCertificates;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.workloads.Workload;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -27,6 +33,7 @@ import java.util.function.Consumer;
  * @param simulator runs the cluster; empty if the cluster is real
  * @param faults the custom faults that the system and plugins provide
  * @param links the backend that injects network faults
+ * @param upgrade the version to which the plan upgrades nodes
  * @param runs the parent directory of run directories
  * @param again the commands that reproduce this run, best first
  * @param certificates the TLS certificates of the nodes and clients, if TLS is enabled; {@code
@@ -42,6 +49,7 @@ public record RunRequest(
     LinkBackend links,
     Workload workload,
     FaultPlan plan,
+    Optional<Upgrade> upgrade,
     Path runs,
     List<String> again,
     Optional<RunCertificates> certificates,
@@ -90,6 +98,24 @@ public record RunRequest(
         : new ClusterFaults(loop, cluster, breakable().platform(), system, faults, ledger);
   }
 
+  /** Returns what the plan's faults may do to a node before they restart it. */
+  RestartSettings restartSettings() {
+    List<String> nodes = scenario.cluster().nodeNames();
+    // The files that Faultline writes are the node's configuration, not its data.
+    Set<String> configuration = new HashSet<>();
+    for (String node : plan.nodesOf(StandardFault.CORRUPT)) {
+      configuration.addAll(
+          system
+              .files(FirstStart.nowhere(system, nodes, node), scenario.cluster().options())
+              .keySet());
+    }
+    return new RestartSettings(
+        scenario.faults().wipeOnRestart(),
+        scenario.seed().fork("corruption"),
+        scenario.faults().corruptible().and(file -> !configuration.contains(file)),
+        upgrade.map(Upgrade::nodes).orElse(List.of()));
+  }
+
   public RunRequest with(FaultPlan other) {
     return with(other, keepData, watch);
   }
@@ -111,6 +137,7 @@ public record RunRequest(
         links,
         workload,
         otherPlan,
+        upgrade,
         runs,
         again,
         certificates,

@@ -5,6 +5,7 @@ import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.docker.ServiceImages;
@@ -115,12 +116,18 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
     BreakableCluster cluster = BreakableCluster.of(scenario, system, loaded, !hasClientsOfOurs);
     LinkBackend links = cluster.links();
     List<String> remarks = new ArrayList<>();
+    UpgradeSetup upgrades = new UpgradeSetup(cluster);
+    Optional<Upgrade> upgrade =
+        upgrades.resolve(version -> loaded.inVersion(scenario, version).speaking(certificates));
     // A plan file names nodes, so it cannot be checked against provisional ones.
     FaultPlan plan =
         loaded
             .plan()
             .filter(unused -> named.provisional().isPresent())
             .orElseGet(() -> cluster.plan(links, remarks));
+    if (upgrade.isPresent()) {
+      plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links), remarks);
+    }
     Workload workload = workload(chosen.workload(), system);
     refuseUnsteadyClocks(workload, plan.needs(scenario.cluster().nodes()));
     scenario.load().commands().ifPresent(folder -> checkCommands(folder, cluster));
@@ -135,6 +142,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
             links,
             workload,
             plan,
+            upgrade,
             runs,
             again,
             certificates,

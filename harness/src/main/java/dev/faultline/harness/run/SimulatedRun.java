@@ -25,6 +25,7 @@ import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -254,13 +255,16 @@ public record SimulatedRun(
 
     /**
      * Randomly chooses the background faults of the simulated environment. An unmodified server
-     * without planned faults gets calm settings, because many such systems guarantee nothing once a
-     * node is lost.
+     * without planned faults, other than an upgrade, gets calm settings, because many such systems
+     * guarantee nothing once a node is lost.
      */
     private SimulatorFaultRates settings() {
       SimulatorFaultRates drawn = drawnSettings();
       SimulatorFaultRates settings =
-          simulator.runsPrograms() && request.plan().steps().isEmpty() ? drawn.calm() : drawn;
+          simulator.runsPrograms()
+                  && request.plan().kinds().stream().allMatch(StandardFault.UPGRADE::equals)
+              ? drawn.calm()
+              : drawn;
       SimulatorFaultOptions options = request.scenario().world();
       return settings.with(options.added()).without(options.spared());
     }
@@ -301,6 +305,7 @@ public record SimulatedRun(
                   simulator.runsPrograms() ? inputs(scenario) : List.of(),
                   request.plan().needs(nodes.size()).contains(Capability.DISK)));
       cluster = Optional.of(created);
+      request.upgrade().ifPresent(created::prepareUpgrade);
       Optional<Path> folder = scenario.load().commands();
       if (folder.isPresent()) {
         CommandFiles files =

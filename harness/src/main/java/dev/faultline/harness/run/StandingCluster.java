@@ -13,6 +13,7 @@ import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.system.ClientEndpoint;
+import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultGenerator;
@@ -29,6 +30,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -93,15 +96,20 @@ public final class StandingCluster implements AutoCloseable {
             unused -> {},
             FaultReporter.Listener.NONE);
     this.own = request.customFaults(environment.scheduler(), cluster, environment::note);
+    // These need a plan: its run decides which nodes may refuse to start.
+    Set<Capability> capabilities = new TreeSet<>(cluster.capabilities());
+    capabilities.removeAll(
+        List.of(Capability.UPGRADE, Capability.CORRUPT, Capability.REWRITE_FILES));
     this.drawer =
         new FaultGenerator(
             request.scenario().seed().fork("strikes").random(),
             cluster.nodes(),
-            new SupportedFaults(cluster.roles(), cluster.capabilities(), own.offers()));
+            new SupportedFaults(cluster.roles(), capabilities, own.offers()));
     Scheduler scheduler = environment.scheduler();
     this.setup =
         new RestartSetup(
             request, new SetupRunner(scheduler, cluster, new ClusterWatch(scheduler, cluster)));
+
     this.nemesis = nemesis();
   }
 

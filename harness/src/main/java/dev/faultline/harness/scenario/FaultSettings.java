@@ -10,12 +10,16 @@ import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.PatternSyntaxException;
 
 /**
  * The fault settings of a run: either the fault kinds with their interval and duration, or an
@@ -26,7 +30,40 @@ public record FaultSettings(
     Duration every,
     Duration lasting,
     Optional<Path> plan,
-    boolean wipeOnRestart) {
+    boolean wipeOnRestart,
+    List<String> corruptFiles) {
+
+  /** Returns whether {@code --corrupt-files} allows damage to the file at a relative path. */
+  public Predicate<String> corruptible() {
+    List<PathMatcher> globs = corruptFiles.stream().map(FaultSettings::glob).toList();
+    return file -> globs.isEmpty() || globs.stream().anyMatch(glob -> glob.matches(Path.of(file)));
+  }
+
+  /** As in .gitignore, a pattern matches in any directory. */
+  private static PathMatcher glob(String pattern) {
+    try {
+      return FileSystems.getDefault().getPathMatcher("glob:{,**/}" + pattern + "{,/**}");
+    } catch (PatternSyntaxException e) {
+      throw new IllegalArgumentException(
+          "'" + pattern + "' is not a valid pattern; use one such as *.wal or member/wal", e);
+    }
+  }
+
+  private static List<String> patterns(GivenOptions.Given given) {
+    List<String> patterns = given.elements().map(text -> text.replaceFirst("/$", "")).toList();
+    for (String pattern : patterns) {
+      var unused = glob(pattern);
+      if (pattern.isEmpty()
+          || pattern.startsWith("/")
+          || List.of(pattern.split("/", -1)).contains("..")) {
+        throw new IllegalArgumentException(
+            "'"
+                + pattern
+                + "' is outside the node's data directory; use a relative pattern without '..'");
+      }
+    }
+    return patterns;
+  }
 
   /**
    * Returns whether faults are off by default. An existing cluster gets faults only on explicit
@@ -84,7 +121,20 @@ public record FaultSettings(
           "wipe-on-restart",
           "Erase the data of a killed node before restarting it. Few systems tolerate this; 'doctor --system' uses it to check that a test detects data loss.");
 
-  static final List<ScenarioKey<?>> KEYS = List.of(FAULTS, EVERY, FOR, PLAN, WIPE_ON_RESTART);
+  public static final ScenarioKey<List<String>> CORRUPT_FILES =
+      new ScenarioKey<>(
+          "corrupt-files",
+          "PATTERNS",
+          "",
+          "Comma-separated patterns, such as *.wal, of the files or directories that the fault corrupt may damage. Default: all in a node's data directory.",
+          (given, unused) -> patterns(given),
+          patterns ->
+              patterns.isEmpty()
+                  ? ""
+                  : patterns.stream().map(ScenarioKey::quoted).toList().toString());
+
+  static final List<ScenarioKey<?>> KEYS =
+      List.of(FAULTS, EVERY, FOR, PLAN, WIPE_ON_RESTART, CORRUPT_FILES);
 
   /**
    * Parses a list of faults. If no custom faults can exist, an unknown name is rejected here, where

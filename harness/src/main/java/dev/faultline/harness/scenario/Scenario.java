@@ -105,6 +105,7 @@ public record Scenario(
               Workloads.keys(),
               LoadSettings.KEYS.stream(),
               FaultSettings.KEYS.stream(),
+              UpgradeSettings.KEYS.stream(),
               ChaosSettings.KEYS.stream(),
               ClusterSettings.TIMES.stream(),
               Stream.of(START_TIMEOUT, RECOVERY, CHECK_TIME),
@@ -139,7 +140,9 @@ public record Scenario(
     subjects.put("Clients", List.copyOf(ofClients));
     subjects.put(
         "Fault injection",
-        Stream.concat(FaultSettings.KEYS.stream(), ChaosSettings.KEYS.stream()).toList());
+        Stream.of(FaultSettings.KEYS, UpgradeSettings.KEYS, ChaosSettings.KEYS)
+            .flatMap(List::stream)
+            .toList());
     subjects.put("Each run", List.of(NAME, SEED, START_TIMEOUT, RECOVERY, CHECK_TIME));
     subjects.put("Simulation", SimulatorFaultOptions.KEYS);
     subjects.put("SSH hosts and existing clusters", HostSettings.KEYS);
@@ -354,7 +357,12 @@ public record Scenario(
         get(FaultSettings.EVERY),
         get(FaultSettings.FOR),
         get(FaultSettings.PLAN),
-        get(FaultSettings.WIPE_ON_RESTART));
+        get(FaultSettings.WIPE_ON_RESTART),
+        get(FaultSettings.CORRUPT_FILES));
+  }
+
+  public UpgradeSettings upgrade() {
+    return new UpgradeSettings(get(UpgradeSettings.UPGRADE_TO), get(UpgradeSettings.ROLLBACK));
   }
 
   /** Returns the sources that report faults injected by an external tool. */

@@ -84,6 +84,7 @@ final class FaultsPage {
         List.of("faultline run --faults partition,kill:leader --every 5s --fault-duration 2s"));
     page.text(
         """
+        [Upgrades](../how-to/upgrades.md) and [corruption](../how-to/corruption.md) have their own pages.
         You can also define [custom faults](../how-to/custom-faults.md). In simulation,
         [simulator faults](simulator-faults.md) occur in addition to these.
         """);
@@ -245,15 +246,19 @@ final class FaultsPage {
    * Returns whether a run accepts {@code fault}, on a machine that meets the page's requirements.
    */
   private static boolean isSupported(String options, FaultSpec fault) {
-    GivenOptions given = GivenOptions.NONE.with(FaultSettings.FAULTS, fault.toString());
+    boolean isUpgrade = fault.kind() == StandardFault.UPGRADE; // It is requested by its option.
+    GivenOptions given =
+        GivenOptions.NONE.with(FaultSettings.FAULTS, isUpgrade ? "none" : fault.toString());
     for (String option : options.split(" (?=[a-z-]+=)", -1)) {
       String[] parts = option.split("=", 2);
       given = given.with(Scenario.named(parts[0]), parts[1]);
     }
     Scenario scenario = Scenario.resolve(given);
     try {
-      RunSetup.of(scenario).close();
-      return true;
+      try (RunSetup setup = RunSetup.of(scenario)) {
+        return !isUpgrade
+            || setup.request().supportedFaults(setup.request().links()).includes(fault);
+      }
     } catch (UserError e) {
       if (!e.where().equals(FaultSettings.FAULTS.word())) {
         throw e;

@@ -5,6 +5,8 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.Cluster;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -18,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -130,6 +133,29 @@ final class FakeCluster implements Cluster {
         "resume",
         node,
         conditionNow(node) == NodeCondition.PAUSED ? NodeCondition.RUNNING : conditionNow(node));
+  }
+
+  @Override
+  public CompletionStage<Void> terminate(String node) {
+    return act("terminate", node, NodeCondition.DOWN);
+  }
+
+  @Override
+  public CompletionStage<Void> install(String node, boolean upgraded) {
+    return act(upgraded ? "upgrade" : "roll back", node, conditionNow(node));
+  }
+
+  @Override
+  public CompletionStage<Void> backUp(String node, Corruption corruption) {
+    return act("back up", node, conditionNow(node));
+  }
+
+  @Override
+  public CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
+    return act("corrupt", node, conditionNow(node))
+        .thenApply(unused ->
+            Optional.of(Damage.ofFlippedBits("log", List.of(7L)))
+                .filter(damage -> !pretending.contains("corrupt")));
   }
 
   @Override

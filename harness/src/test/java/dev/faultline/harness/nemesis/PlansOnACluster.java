@@ -73,7 +73,12 @@ abstract class PlansOnACluster {
   }
 
   PlanRunner runner(FaultStep... steps) {
-    return new PlanRunner(loop, cluster, new FaultPlan(List.of(steps)), new Story());
+    return runner(RestartSettings.DEFAULT, steps);
+  }
+
+  PlanRunner runner(RestartSettings settings, FaultStep... steps) {
+    return new PlanRunner(
+        loop, cluster, CustomFaults.NONE, new FaultPlan(List.of(steps)), new Story(), settings);
   }
 
   List<FaultRecord> run(FaultStep... steps) {

@@ -92,6 +92,7 @@ class ClusterPhaseTest {
           request.links(),
           request.workload(),
           request.plan(),
+          request.upgrade(),
           request.runs(),
           request.again(),
           request.certificates(),

@@ -3,6 +3,8 @@ package dev.faultline.harness.run;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
@@ -83,6 +85,11 @@ class HealthyCluster implements ManagedCluster {
     }
     conditions.remove(node);
     return CompletableFuture.completedFuture(null);
+  }
+
+  @Override
+  public CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
+    return CompletableFuture.completedFuture(Optional.of(Damage.ofFlippedBits("log", List.of(7L))));
   }
 
   @Override

@@ -31,6 +31,7 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.CorruptionShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -385,6 +386,54 @@ class RunLifecycleTest {
     assertThat(result).isCompleted();
     assertThat(phases()).containsOnlyOnce("exited");
     assertThat(verdict()).isEqualTo(Verdict.invalid());
+  }
+
+  private static FaultPlan corrupt(String node) {
+    Fault flip = new Fault(StandardFault.CORRUPT, CorruptionShape.BIT_FLIP, List.of(node));
+    return new FaultPlan(
+        List.of(
+            new FaultStep(
+                "f1", new Trigger.At(Duration.ofSeconds(2)), Duration.ofSeconds(1), flip)));
+  }
+
+  @Test
+  void aDamagedNodeMayExit() throws Exception {
+    RunLifecycle life = life(corrupt("n3"));
+    scheduler.after(
+        Duration.ofSeconds(4).toNanos(),
+        () -> {
+          var unused = cluster.kill("n3");
+          life.nodeExited(new NodeExit("n3", 2));
+        });
+    var unused = life.lead();
+    scheduler.runUntilIdle();
+    assertThat(phases())
+        .containsSubsequence("corrupted", "refused", "recovered")
+        .doesNotContain("exited");
+    assertThat(said(Phase.CORRUPTED, "file")).isEqualTo(Json.of("log"));
+    assertThat(verdict()).isEqualTo(Verdict.valid());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"n1, INVALID", "n2, INVALID", "n3, VALID"})
+  void onlyADamagedNodeMayStayBehind(String damaged, String verdict) throws Exception {
+    cluster.appliedByThird = 3;
+    lead(corrupt(damaged));
+    assertThat(verdict().word()).isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "WWW, W-W, VALID",
+    "WWW, --W, INVALID",
+    "WWW, -WW, INVALID",
+    "WRR, R-W, VALID",
+    "RWR, R-R, INVALID"
+  })
+  void withoutStatusOnlyADamagedNodeMayStopServing(String before, String after, String verdict)
+      throws Exception {
+    leadWithChange(corrupt("n2"), before, Duration.ofSeconds(5), after);
+    assertThat(verdict().word()).isEqualTo(verdict);
   }
 
   private List<String> lead(FaultPlan plan) {

@@ -46,7 +46,9 @@ public record ActiveFault(
   /** Returns the condition in which this fault keeps its targets. */
   public NodeCondition condition() {
     return switch (fault.kind()) {
-      case StandardFault.KILL -> NodeCondition.DOWN;
+      case StandardFault.KILL, StandardFault.CORRUPT -> NodeCondition.DOWN;
+      // A node that is shutting down exits on its own, and is killed only afterwards.
+      case StandardFault.UPGRADE -> mayCrashTargets ? NodeCondition.RUNNING : NodeCondition.DOWN;
       case StandardFault.PAUSE -> NodeCondition.PAUSED;
       case StandardFault.MEMBER -> NodeCondition.ABSENT;
       case StandardFault.DISK ->

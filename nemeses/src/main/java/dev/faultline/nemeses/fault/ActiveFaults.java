@@ -97,6 +97,13 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
     return on(node).anyMatch(ActiveFault::mayCrashTargets);
   }
 
+  /** Returns whether {@code node} has been asked to shut down for an upgrade. */
+  public boolean isShuttingDown(String node) {
+    return on(node)
+        .anyMatch(
+            fault -> fault.mayCrashTargets() && fault.fault().kind() == StandardFault.UPGRADE);
+  }
+
   /** Returns the sorted nodes on which the custom fault {@code custom} should be active. */
   public Set<String> nodesOf(CustomFault custom) {
     Set<String> nodes = new TreeSet<>();

@@ -19,12 +19,13 @@ public record CustomFault(String word) implements FaultKind {
   private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]*|(\\w+\\.)+[A-Z][\\w$]*");
 
   /**
-   * Returns whether {@code word} is a valid name for a custom fault, which excludes the built-in
-   * names.
+   * Returns whether {@code word} is a valid name for a custom fault, which excludes the {@linkplain
+   * StandardFault#isReserved reserved} names.
    */
   public static boolean isName(String word) {
     return NAME.matcher(word).matches()
-        && Arrays.stream(StandardFault.values()).noneMatch(ours -> ours.word().equals(word));
+        && Arrays.stream(StandardFault.values())
+            .noneMatch(ours -> ours.isReserved() && ours.word().equals(word));
   }
 
   /** Returns whether this fault is named by its implementing class. */

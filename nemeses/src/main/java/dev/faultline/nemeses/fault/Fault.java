@@ -115,7 +115,8 @@ public record Fault(
         LinkState link = linkState();
         yield link.cut() ? new Symptom.Silence() : new Symptom.Delay(0, link.latency());
       }
-      case StandardFault.KILL -> new Symptom.Condition(NodeCondition.DOWN);
+      case StandardFault.KILL, StandardFault.UPGRADE, StandardFault.CORRUPT ->
+          new Symptom.Condition(NodeCondition.DOWN);
       case StandardFault.PAUSE -> new Symptom.Condition(NodeCondition.PAUSED);
       case StandardFault.DISCONNECT -> new Symptom.Absence();
       case StandardFault.MEMBER -> new Symptom.Condition(NodeCondition.ABSENT);

@@ -72,7 +72,9 @@ final class FaultChecks {
           StandardFault.PAUSE,
           StandardFault.DISCONNECT,
           StandardFault.CLOCK,
-          StandardFault.MEMBER ->
+          StandardFault.MEMBER,
+          StandardFault.UPGRADE,
+          StandardFault.CORRUPT ->
           LinkState.HEALTHY;
       case CustomFault unused -> LinkState.HEALTHY;
     };
@@ -125,7 +127,9 @@ final class FaultChecks {
       throw new PlanException(
           fault.name() + " is a network fault and needs at least two nodes", "Use more nodes.");
     }
-    if (fault.kind() == StandardFault.MEMBER || fault.variant() instanceof PartitionShape) {
+    if (fault.kind() == StandardFault.MEMBER
+        || fault.kind() == StandardFault.CORRUPT
+        || fault.variant() instanceof PartitionShape) {
       requireNodes(fault, fault.kind().minNodes(fault.variant()), n, "or remove this fault.");
     } else if (fault.variant() == Target.MINORITY) {
       requireNodes(fault, 3, n, "or " + new FaultSpec(fault.kind(), Target.ONE) + ".");

@@ -4,7 +4,10 @@ import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.LinkState;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /**
@@ -25,6 +28,9 @@ public final class FaultGenerator {
   private final List<String> nodes;
   private final SupportedFaults supported;
 
+  /** For each group of replicas, the only ones whose data is corrupted. */
+  private final Map<List<String>, List<String>> minorities = new HashMap<>();
+
   /**
    * Creates a generator.
    *
@@ -42,7 +48,8 @@ public final class FaultGenerator {
    *
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support the requested fault
    */
-  public Fault draw(FaultSpec spec) {
+  public Fault draw(FaultSpec requested) {
+    FaultSpec spec = supported.resolve(requested);
     supported.require(spec);
     RoleFaults byRole = new RoleFaults(supported, supported.roles());
     List<FaultScope> scopes = byRole.scopes(spec);
@@ -60,7 +67,12 @@ public final class FaultGenerator {
     LinkState state = state(kind);
     ClockState clock = kind == StandardFault.CLOCK ? clock() : ClockState.RIGHT;
     int count = variant.choice().draw(among.size(), random);
-    List<String> pool = new ArrayList<>(among);
+    List<String> pool =
+        new ArrayList<>(
+            kind == StandardFault.CORRUPT
+                ? minorities.computeIfAbsent(among, this::minority)
+                : among);
+
     List<String> drawn = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
       drawn.add(pool.remove(random.nextInt(pool.size())));
@@ -68,6 +80,12 @@ public final class FaultGenerator {
     Fault fault = new Fault(kind, variant, drawn, state, clock, target);
     fault.check(among);
     return fault;
+  }
+
+  private List<String> minority(List<String> replicas) {
+    List<String> shuffled = new ArrayList<>(replicas);
+    Collections.shuffle(shuffled, random);
+    return shuffled.subList(0, Math.max(1, (replicas.size() - 1) / 2));
   }
 
   private <T> T pick(List<T> some) {
@@ -102,7 +120,9 @@ public final class FaultGenerator {
           StandardFault.PAUSE,
           StandardFault.DISCONNECT,
           StandardFault.CLOCK,
-          StandardFault.MEMBER ->
+          StandardFault.MEMBER,
+          StandardFault.UPGRADE,
+          StandardFault.CORRUPT ->
           LinkState.HEALTHY;
       case CustomFault unused -> LinkState.HEALTHY;
     };

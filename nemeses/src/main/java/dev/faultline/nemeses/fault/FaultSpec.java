@@ -68,6 +68,7 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
     FaultKind kind =
         Arrays.<FaultKind>stream(StandardFault.values())
             .filter(k -> k.word().equals(word))
+            .filter(k -> !namesCustomVariant(k, name))
             .findFirst()
             .orElseGet(() -> new CustomFault(word));
     if (kind instanceof CustomFault && !CustomFault.isName(word)) {
@@ -93,6 +94,17 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
             variant(kind, parts[0], parts[1])
                 .orElseThrow(() -> unknownVariant(kind, kind.word() + ":" + parts[1]))),
         parts[0]);
+  }
+
+  /**
+   * Returns whether {@code name}, such as {@code upgrade:one}, can only be the variant of a custom
+   * fault that has the same name as the built-in {@code kind}.
+   */
+  private static boolean namesCustomVariant(FaultKind kind, String name) {
+    String last = name.substring(name.lastIndexOf(':') + 1);
+    return CustomFault.isName(kind.word())
+        && variant(kind, "", last).isEmpty()
+        && variant(new CustomFault(kind.word()), "", last).isPresent();
   }
 
   private static Optional<Variant> variant(FaultKind kind, String target, String word) {

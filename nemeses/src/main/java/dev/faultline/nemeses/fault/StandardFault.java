@@ -2,8 +2,10 @@ package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
+import dev.faultline.nemeses.fault.Variant.CorruptionShape;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.fault.Variant.UpgradeShape;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -48,7 +50,15 @@ public enum StandardFault implements FaultKind {
   DISK(
       Capability.DISK,
       "Make the disks of some nodes slow, full or faulty.",
-      List.of(DiskShape.values()));
+      List.of(DiskShape.values())),
+  UPGRADE(
+      Capability.UPGRADE,
+      "Restart the nodes one by one on the version given by --upgrade-to.",
+      List.of(UpgradeShape.values())),
+  CORRUPT(
+      Capability.CORRUPT,
+      "Kill a node, damage one of its data files, and restart it. Affects the same minority of nodes throughout a run.",
+      List.of(CorruptionShape.values()));
 
   private final String word = name().toLowerCase(Locale.ROOT);
   private final Capability capability;
@@ -64,6 +74,14 @@ public enum StandardFault implements FaultKind {
   @Override
   public String word() {
     return word;
+  }
+
+  /**
+   * Returns whether no custom fault may have this name. Kinds after {@link #DISK} were added when
+   * users could already have custom faults of the same name, so those take precedence.
+   */
+  public boolean isReserved() {
+    return compareTo(DISK) <= 0;
   }
 
   public String description() {
@@ -105,6 +123,18 @@ public enum StandardFault implements FaultKind {
             case JUMP -> "Jump the wall clock back and forth rapidly (Jepsen's strobe).";
             case RATE -> "Run the wall and monotonic clocks at 0.5 to 2 times their speed.";
           };
+      case UpgradeShape shape ->
+          switch (shape) {
+            case FORWARD -> "Shut one node down, and start it on the new version.";
+            case ROLLBACK ->
+                "Start one node on the original version again; see --upgrade-rollback.";
+          };
+      case CorruptionShape shape ->
+          switch (shape) {
+            case BIT_FLIP -> "Flip one to eight bits.";
+            case TRUNCATE -> "Cut off the end of the file.";
+            case RESTORE -> "Replace the file with a copy from a few seconds earlier.";
+          };
       case DiskShape shape ->
           switch (shape) {
             case SLOW -> "Add 20 ms to 1.3 s to each fsync.";
@@ -130,6 +160,8 @@ public enum StandardFault implements FaultKind {
               case ClockShape shape -> shape.needs();
               case Target unused -> capability;
               case DiskShape shape -> shape.needs();
+              case UpgradeShape unused -> capability;
+              case CorruptionShape shape -> shape.needs();
             });
     if (variant.needsLeader()) {
       needed.add(Capability.LEADER);

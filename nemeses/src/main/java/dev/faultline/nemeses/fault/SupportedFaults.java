@@ -4,6 +4,7 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Roles;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -47,6 +48,14 @@ public record SupportedFaults(
     return custom.stream().filter(offer -> offer.fault().equals(fault)).findFirst();
   }
 
+  /** Returns {@code spec}, or the custom fault that takes its name over from a built-in kind. */
+  public FaultSpec resolve(FaultSpec spec) {
+    CustomFault namesake = new CustomFault(spec.kind().word());
+    return spec.variant().isEmpty() && offer(namesake).isPresent()
+        ? new FaultSpec(namesake, Optional.empty(), spec.target())
+        : spec;
+  }
+
   /** Returns the variants of a kind that this cluster supports and has enough nodes for. */
   public List<Variant> variants(FaultKind kind) {
     List<Variant> all =
@@ -68,7 +77,8 @@ public record SupportedFaults(
    * Returns whether the cluster supports the variant of {@code spec}, or at least one variant if
    * none is specified.
    */
-  public boolean includes(FaultSpec spec) {
+  public boolean includes(FaultSpec requested) {
+    FaultSpec spec = resolve(requested);
     RoleFaults byRole = new RoleFaults(this, roles);
     if (!spec.target().isEmpty()) {
       return FaultScope.find(spec.target(), roles).stream()
@@ -78,6 +88,7 @@ public record SupportedFaults(
       return true;
     }
     List<Variant> possible = variants(spec.kind());
+
     return spec.variant().map(possible::contains).orElse(!possible.isEmpty());
   }
 
@@ -88,7 +99,8 @@ public record SupportedFaults(
    * @throws PlanException if it does not; the exception names the fault, its requirements and the
    *     supported alternatives
    */
-  public void require(FaultSpec spec) {
+  public void require(FaultSpec requested) {
+    FaultSpec spec = resolve(requested);
     if (!new RoleFaults(this, roles).scopes(spec).isEmpty()) {
       return;
     }
@@ -128,10 +140,18 @@ public record SupportedFaults(
             .formatted(String.join(", ", names())));
   }
 
+  private static PlanException unknown(FaultSpec spec, List<String> names) {
+    return Arrays.stream(StandardFault.values())
+        .filter(kind -> kind.word().equals(spec.kind().word()))
+        .findFirst()
+        .map(kind -> FaultSpec.unknownVariant(kind, spec.toString()))
+        .orElseGet(() -> FaultSpec.unknown(spec.kind().word(), names));
+  }
+
   private void requireOffer(CustomFault fault, FaultSpec spec) {
     List<String> names = new ArrayList<>(FaultSpec.names());
     custom.forEach(offer -> names.add(offer.fault().word()));
-    OfferedFault offer = offer(fault).orElseThrow(() -> FaultSpec.unknown(fault.word(), names));
+    OfferedFault offer = offer(fault).orElseThrow(() -> unknown(spec, names));
     if (offer.refusal().isPresent()) {
       throw new PlanException(
           "%s cannot be used here: %s".formatted(fault.word(), offer.refusal().get()),

@@ -13,7 +13,12 @@ import org.jspecify.annotations.Nullable;
  * A variant of a {@link FaultKind}, such as the shape of a partition or the nodes that it targets.
  */
 public sealed interface Variant
-    permits PartitionShape, Variant.Target, Variant.ClockShape, Variant.DiskShape {
+    permits PartitionShape,
+        Variant.Target,
+        Variant.ClockShape,
+        Variant.DiskShape,
+        Variant.UpgradeShape,
+        Variant.CorruptionShape {
 
   String name();
 
@@ -119,6 +124,40 @@ public sealed interface Variant
             case FULL, ERROR, LOST_WRITES -> Duration.ZERO;
           };
       return new DiskState(syncDelay, this == FULL, this == ERROR, this == LOST_WRITES);
+    }
+  }
+
+  /** The direction in which one step of a rolling upgrade changes a node's version. */
+  enum UpgradeShape implements Variant {
+    FORWARD,
+    ROLLBACK;
+
+    @Override
+    public NodeChoice choice() {
+      return NodeChoice.ONE;
+    }
+  }
+
+  /** The ways in which a data file is damaged. */
+  enum CorruptionShape implements Variant {
+    BIT_FLIP,
+    TRUNCATE,
+    /** The file is replaced by an older copy, as if the disk had lost synced writes. */
+    RESTORE;
+
+    @Override
+    public NodeChoice choice() {
+      return NodeChoice.ONE;
+    }
+
+    /** A smaller cluster has no minority. */
+    @Override
+    public int minNodes() {
+      return 3;
+    }
+
+    Capability needs() {
+      return this == BIT_FLIP ? Capability.CORRUPT : Capability.REWRITE_FILES;
     }
   }
 

@@ -3,6 +3,7 @@ package dev.faultline.nemeses.plan;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -82,6 +83,40 @@ public record FaultPlan(List<FaultStep> steps) {
       } catch (PlanException e) {
         throw new PlanException("step " + step.id() + ": " + e.getMessage(), e.remedy());
       }
+    }
+    List<Role> roles = supported.roles().named();
+    if (roles.isEmpty()) {
+      checkCorruption(nodes);
+    }
+    roles.forEach(role -> checkCorruption(role.nodes()));
+    for (StandardFault kind : List.of(StandardFault.UPGRADE, StandardFault.CORRUPT)) {
+      // Both rely on a fixed set of members: one for its minority, and the other to know when no
+      // member of the original version is left.
+      if (kinds().contains(kind) && kinds().contains(StandardFault.MEMBER)) {
+        throw new PlanException(
+            kind.word() + " cannot be combined with member", "Test them in separate runs.");
+      }
+    }
+  }
+
+  /** Returns the nodes that the steps of {@code kind} name. */
+  public Set<String> nodesOf(FaultKind kind) {
+    Set<String> nodes = new LinkedHashSet<>();
+    steps.stream()
+        .filter(step -> step.fault().kind().equals(kind))
+        .forEach(step -> nodes.addAll(step.fault().nodes()));
+    return nodes;
+  }
+
+  private void checkCorruption(List<String> nodes) {
+    Set<String> damaged = nodesOf(StandardFault.CORRUPT);
+    damaged.retainAll(nodes);
+    int max = (nodes.size() - 1) / 2;
+    if (!damaged.isEmpty() && damaged.size() > max) {
+      throw new PlanException(
+          "the plan corrupts the data of %s, which is not a minority of %s"
+              .formatted(String.join(", ", damaged), String.join(", ", nodes)),
+          "All corrupt steps together must leave a majority of the replicas undamaged.");
     }
   }
 

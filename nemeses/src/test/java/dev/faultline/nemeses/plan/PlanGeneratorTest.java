@@ -11,6 +11,7 @@ import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -61,7 +62,9 @@ class PlanGeneratorTest {
         PlanGenerator.Drawn drawn = draw(seed, settings);
         drawn.plan().check(settings.nodes(), settings.supported());
         assertThat(drawn.leftOut()).isEmpty();
-        assertThat(drawn.plan().kinds()).containsExactlyInAnyOrder(StandardFault.values());
+        assertThat(drawn.plan().kinds())
+            .containsExactlyInAnyOrderElementsOf(
+                settings.kinds().stream().map(FaultSpec::kind).toList());
         for (FaultStep step : drawn.plan().steps()) {
           assertThat(start(step)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
           assertThat(start(step).plus(step.duration()))
@@ -77,13 +80,26 @@ class PlanGeneratorTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {3, 4, 5, 7})
+  void corruptionStaysOnOneMinority(int nodes) {
+    Set<String> everDamaged = new HashSet<>();
+    for (long seed = 0; seed < 30; seed++) {
+      Set<String> damaged =
+          draw(seed, settings(nodes, "corrupt,kill", 900)).plan().nodesOf(StandardFault.CORRUPT);
+      assertThat(damaged).hasSize((nodes - 1) / 2);
+      everDamaged.addAll(damaged);
+    }
+    assertThat(everDamaged).hasSize(nodes);
+  }
+
   @Test
   void reportsTheKindsThatDoNotFit() {
     PlanGenerator.Drawn drawn = draw(1, settings(5, EVERY_KIND, 2));
     assertThat(drawn.leftOut()).isNotEmpty();
     assertThat(drawn.plan().steps()).isNotEmpty();
     assertThat(drawn.leftOut().size() + drawn.plan().kinds().size())
-        .isEqualTo(StandardFault.values().length);
+        .isEqualTo(EVERY_KIND.split(",", -1).length);
   }
 
   @Test

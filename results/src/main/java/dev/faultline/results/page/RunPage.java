@@ -15,6 +15,7 @@ import dev.faultline.results.LeaderTimeline;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.StoredResultsException;
+import dev.faultline.results.VersionTimeline;
 import dev.faultline.results.WallReading;
 import dev.faultline.results.text.ScreenStyle;
 import java.io.IOException;
@@ -160,6 +161,8 @@ public final class RunPage {
                 .toList(),
             nemesis.windows().stream().map(fault -> RunStory.Fault.of(fault, 0)).toList(),
             leaders(LeaderTimeline.of(nemesis)),
+            RunStory.Version.allIn(VersionTimeline.of(nemesis)),
+            RunStory.Refusal.allIn(nemesis),
             nemesis.phases().stream()
                 .filter(phase -> !phase.name().equals("leader") && !phase.name().equals("deposed"))
                 .map(phase -> new RunStory.Moment(phase.name(), phase.timeNanos() / 1_000))

@@ -1,9 +1,13 @@
 package dev.faultline.results.page;
 
 import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.RunSummary;
+import dev.faultline.results.VersionTimeline;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +37,8 @@ record RunStory(
     List<Check> checks,
     List<Fault> faults,
     List<Lead> leaders,
+    List<Version> versions,
+    List<Refusal> refusals,
     List<Moment> phases,
     List<Violation> violations,
     int violationsLeftOut,
@@ -81,6 +87,37 @@ record RunStory(
    * end. Periods of different terms may overlap. {@code term} is null if the system has no terms.
    */
   record Lead(String node, @Nullable Long term, long from, @Nullable Long to) {}
+
+  /** A period in which a node had one version. {@code to} is null if the period did not end. */
+  record Version(String node, boolean upgraded, String label, long from, @Nullable Long to) {
+    static List<Version> allIn(VersionTimeline timeline) {
+      return timeline.periods().stream()
+          .map(period -> {
+            Long toNanos = period.toNanos();
+            return new Version(
+                period.node(),
+                period.upgraded(),
+                timeline.label(period.upgraded()),
+                period.fromNanos() / 1_000,
+                toNanos == null ? null : toNanos / 1_000);
+          })
+          .toList();
+    }
+  }
+
+  /** An allowed exit of a node {@code after} a "corruption" or a "rollback". */
+  record Refusal(String node, String after, long at) {
+    static List<Refusal> allIn(FaultWindows nemesis) {
+      return nemesis.phases().stream()
+          .filter(phase -> phase.name().equals(Phase.REFUSED))
+          .map(phase ->
+              new Refusal(
+                  Members.text(phase.value(), "node"),
+                  Members.text(phase.value(), "after"),
+                  phase.timeNanos() / 1_000))
+          .toList();
+    }
+  }
 
   record Step(String at, String what) {}
 

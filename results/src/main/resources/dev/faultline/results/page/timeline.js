@@ -57,6 +57,8 @@ class Timeline {
     const part = (name, height, gap) => { g[name] = y; g[`${name}High`] = height; y += height + gap; };
     part("faults", this.faultRows.length * 20, this.faultRows.length ? 12 : 0);
     part("nodes", nodes.length * g.node, nodes.length ? 14 : 0);
+    g.versioned = story.run.nodes.filter(node => story.versions.some(version => version.node === node));
+    part("versions", g.versioned.length ? 16 + g.versioned.length * 16 : 0, g.versioned.length ? 14 : 0);
     g.shade = y - 6;
     part("clients", ops.lanes * lane, 22);
     part("rate", 70, 24);
@@ -84,6 +86,7 @@ class Timeline {
     for (const fault of story.faults.filter(acted)) this.fill(fault.from, fault.to ?? this.end, g.shade, g.bottom - g.shade, this.c["fault-wash"]);
     this.drawFaults();
     this.drawNodes();
+    this.drawVersions();
     this.measure();
     this.drawClients();
     this.drawRate();
@@ -150,12 +153,31 @@ class Timeline {
         if (span) this.label(lead.term == null ? ["leader"] : [`leader, term ${lead.term}`, `term ${lead.term}`], span[0], span[1], middle + 4, c.page);
       }
       for (const fault of story.faults.filter(fault => acted(fault) && fault.nodes.includes(node))) {
-        const down = { kill: "down", pause: "paused", member: "removed" }[fault.kind], span = this.fill(fault.from, fault.to ?? this.end, down ? middle - high / 2 : middle + high / 2, down ? high : 3, down ? c.page : c.fault);
+        const down = /^(upgrade:(forward|rollback)|corrupt:(bit-flip|truncate|restore))$/.test(`${fault.kind}:${fault.shape}`) ? "down" : { kill: "down", pause: "paused", member: "removed" }[fault.kind], span = this.fill(fault.from, fault.to ?? this.end, down ? middle - high / 2 : middle + high / 2, down ? high : 3, down ? c.page : c.fault);
         if (!span || !down) continue;
         pen.strokeStyle = c.fault; pen.lineWidth = 1; pen.setLineDash(fault.kind === "pause" ? [] : [2, 2]);
         pen.strokeRect(span[0] + .5, middle - high / 2 + .5, span[1] - span[0] - 1, high - 1);
         pen.setLineDash([]);
         this.label([down], span[0], span[1], middle + 4, c.fault);
+      }
+      for (const refusal of story.refusals.filter(refusal => refusal.node === node)) {
+        const upgraded = refusal.after === "rollback" ? story.versions.find(version => version.node === node && version.from > refusal.at) : null;
+        const span = this.fill(refusal.at, upgraded?.from ?? this.end, middle - high / 2, high, c["fault-wash"]);
+        if (span) this.label([`exited after the ${refusal.after}`, "exited"], span[0], span[1], middle + 4, c.fault);
+      }
+    });
+  }
+
+  /** Draws one row for each node, which shows the version that it had at each time. */
+  drawVersions() {
+    const { g, c } = this;
+    if (g.versioned.length) this.write("versions", 0, g.versions + 10);
+    g.versioned.forEach((node, i) => {
+      const y = g.versions + 16 + i * 16;
+      this.write(node, 0, y + 11, { colour: c.ink });
+      for (const version of story.versions.filter(version => version.node === node)) {
+        const span = this.fill(version.from || this.begin, version.to ?? this.end, y, 14, version.upgraded ? c.soft : c.line);
+        if (span) this.label([version.label, version.upgraded ? "new" : "old"], span[0], span[1], y + 11, version.upgraded ? c.page : c.ink);
       }
     });
   }
@@ -382,7 +404,8 @@ class Timeline {
     const { m } = this, time = this.time(x), bin = Math.min(m.bins - 1, Math.max(0, Math.floor((time - this.a) / m.step))), middle = this.quantile(bin, .5);
     const lead = story.leaders.findLast(lead => lead.from <= time), faults = story.faults.filter(fault => fault.effect !== "skipped" && fault.from <= time && (fault.to ?? Infinity) >= time);
     this.told.textContent = [`${seconds(time)}${clocked(time)}`, lead && (time <= (lead.to ?? Infinity) ? `${lead.node} is leader${termOf(lead, " in")}` : "no known leader"),
-      `${m.good[bin]} ok and ${m.bad[bin]} failed or unknown in ${lasting(m.step)}`, middle !== null && `p50 latency ${lasting(middle)}`, faults.map(fault => fault.words).join("; ")].filter(Boolean).join(" · ");
+      `${m.good[bin]} ok and ${m.bad[bin]} failed or unknown in ${lasting(m.step)}`, middle !== null && `p50 latency ${lasting(middle)}`, faults.map(fault => fault.words).join("; "),
+      story.versions.filter(version => version.from <= time && time < (version.to ?? Infinity)).map(version => `${version.node} ${version.label}`).sort().join(", ")].filter(Boolean).join(" · ");
   }
 
   listen() {

@@ -9,9 +9,11 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -138,17 +140,25 @@ public final class MemoryDirectory implements LogDirectory {
    * Flips one bit of durable data, which {@link #repair} restores. The bit is always followed by a
    * later durable write, so that a reader can distinguish the corruption from a torn write. Does
    * nothing if there is no such bit.
+   *
+   * @param files selects the files that may be damaged, by name
    */
-  public void damage(RandomGenerator random) {
-    for (Content content : names.values()) {
-      if (damaged == null && content.provenBytes > 0) {
+  public Optional<FlippedBit> damage(RandomGenerator random, Predicate<String> files) {
+    for (Map.Entry<String, Content> file : names.entrySet()) {
+      Content content = file.getValue();
+      if (damaged == null && content.provenBytes > 0 && files.test(file.getKey())) {
         damaged = content;
         damagedAt = random.nextInt(content.provenBytes);
         damagedBit = 1 << random.nextInt(Byte.SIZE);
         content.flip(damagedAt, damagedBit);
+        return Optional.of(new FlippedBit(file.getKey(), damagedAt));
       }
     }
+    return Optional.empty();
   }
+
+  /** The location of the byte in which {@link #damage} flipped a bit. */
+  public record FlippedBit(String file, long offset) {}
 
   /** Returns whether a file that still exists has a flipped bit. */
   public boolean isDamaged() {

@@ -54,7 +54,7 @@ class FaultyDiskTest {
         storage.write(BATCH);
         disk.reachPlatter();
       }
-      disk.damage(random);
+      var unused = disk.damage(random, name -> true);
       assertThat(disk.isDamaged()).isTrue();
       assertThatThrownBy(this::open).isInstanceOf(CorruptLogException.class);
       disk.repair();

@@ -60,11 +60,7 @@ public record ComposedSystem(
     String image = options.image().get();
     Map<String, Service> others = new LinkedHashMap<>();
     services.forEach((name, service) ->
-        others.put(
-            name,
-            withoutTag(service.image().reference()).equals(withoutTag(image))
-                ? service.of(image)
-                : service));
+        others.put(name, service.hasRepositoryOf(image) ? service.of(image) : service));
     if (others.equals(services)
         && services.values().stream()
             .noneMatch(service -> service.image().reference().equals(image))) {
@@ -72,19 +68,15 @@ public record ComposedSystem(
           "image",
           "no service uses the image '%s'. For a Compose file, --image changes the tag of one of its images: %s"
               .formatted(
-                  withoutTag(image),
+                  Service.withoutTag(image),
                   String.join(
                       ", ",
                       services.values().stream()
-                          .map(service -> withoutTag(service.image().reference()))
+                          .map(service -> Service.withoutTag(service.image().reference()))
                           .distinct()
                           .toList())));
     }
     return others;
-  }
-
-  private static String withoutTag(String image) {
-    return image.replaceFirst("(:[^:/]*)?(@.*)?$", "");
   }
 
   @Override

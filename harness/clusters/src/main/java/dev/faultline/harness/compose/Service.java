@@ -103,6 +103,15 @@ public record Service(
     return List.copyOf(lines);
   }
 
+  /** Returns whether {@code reference} differs from this service's image at most in its tag. */
+  public boolean hasRepositoryOf(String reference) {
+    return withoutTag(image.reference()).equals(withoutTag(reference));
+  }
+
+  static String withoutTag(String reference) {
+    return reference.replaceFirst("(:[^:/]*)?(@.*)?$", "");
+  }
+
   /** Returns a copy of this service that uses the image {@code reference}. */
   Service of(String reference) {
     ContainerImage other =

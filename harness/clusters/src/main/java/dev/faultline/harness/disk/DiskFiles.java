@@ -4,6 +4,8 @@ import com.sun.jna.LastErrorException;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.crash.WritebackOrder;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.random.RandomGenerator;
@@ -134,6 +137,17 @@ final class DiskFiles {
     AtomicReference<Long> ofIncarnation = new AtomicReference<>();
     lastErrorNanos = ofIncarnation;
     return () -> ofIncarnation.get() != null;
+  }
+
+  /** Returns the backing directory, to which injected faults do not apply. */
+  Path directory() {
+    return model.directory();
+  }
+
+  /** Damages a file in the backing directory, so that no power loss undoes it. */
+  synchronized Optional<Damage> corrupt(Corruption corruption) throws IOException {
+    model.forgetAll();
+    return corruption.apply(directory());
   }
 
   /** Makes the erasure of the disk durable, so that no power loss brings the old files back. */

@@ -6,6 +6,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.ledger.RunLedger;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -13,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -112,6 +115,16 @@ public final class NodeDisk {
     if (files != null) {
       files.nodeIsGone();
     }
+  }
+
+  /** Lets {@code corruption} back up the node's files. */
+  public void backUp(Corruption corruption) throws IOException {
+    corruption.backUp(files == null ? place : files.directory());
+  }
+
+  /** Damages one of the node's files, durably. The node must be down. */
+  public Optional<Damage> corrupt(Corruption corruption) throws IOException {
+    return files == null ? corruption.apply(place) : files.corrupt(corruption);
   }
 
   /** Deletes all of the node's files, durably. The node must be down. */

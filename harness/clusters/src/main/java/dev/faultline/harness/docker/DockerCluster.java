@@ -72,6 +72,12 @@ public final class DockerCluster {
                 certificates == null ? null : certificates.of(node),
                 layout.logDirectory().resolve(node).resolve("node.log"),
                 infrastructure.disks.add(layout, node)));
+        layout
+            .upgraded()
+            .ifPresent(next ->
+                Objects.requireNonNull(containers.get(node))
+                    .prepareUpgrade(members ->
+                        next.system().container(addresses.joining(members), next.options())));
       }
       return new ThreadedCluster(
           ClusterKind.DOCKER,

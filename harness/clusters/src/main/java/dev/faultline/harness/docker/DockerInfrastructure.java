@@ -1,5 +1,7 @@
 package dev.faultline.harness.docker;
 
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
@@ -51,6 +53,9 @@ final class DockerInfrastructure implements Closeable {
   /** All services of the cluster by name, including supporting services that are not nodes. */
   final Map<String, Service> services;
 
+  /** The same services after the run's upgrade; empty if it has none. */
+  final Map<String, Service> upgradedServices = new LinkedHashMap<>();
+
   final ClusterDisks disks;
   final RunMounts mounts;
   final Map<String, Pod> pods = new LinkedHashMap<>();
@@ -81,6 +86,8 @@ final class DockerInfrastructure implements Closeable {
       ClusterLayout layout, RunLedger ledger, RandomGenerator random, ClusterEvents events)
       throws IOException, EnvironmentException {
     Map<String, Service> services = services(layout);
+    Map<String, Service> upgraded =
+        layout.upgraded().isPresent() ? services(layout.upgraded().get()) : ImmutableMap.of();
     if (layout.system() instanceof ComposedSystem composed) {
       composed.warnings().forEach(warning -> events.progress("warning: " + warning));
     }
@@ -89,7 +96,7 @@ final class DockerInfrastructure implements Closeable {
         new Images(new EngineImages(engine.client(), events::progress), events::progress);
     images.ensure(Pod.IMAGE, Optional.of(Pod.RECIPE));
     Set<String> ensured = new HashSet<>();
-    for (Service service : services.values()) {
+    for (Service service : Iterables.concat(services.values(), upgraded.values())) {
       if (ensured.add(service.image().reference())) {
         images.ensure(service);
       }
@@ -98,6 +105,7 @@ final class DockerInfrastructure implements Closeable {
     DockerInfrastructure made =
         new DockerInfrastructure(
             engine, events, services, layout.nodes(), ledger, new Ports(random));
+    made.upgradedServices.putAll(upgraded);
     try {
       made.startPods(layout, random);
       made.mounts.copy(

@@ -16,6 +16,7 @@ import com.github.dockerjava.api.model.HostConfig;
 import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.Volume;
+import com.github.dockerjava.api.model.VolumesFrom;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.Service;
@@ -24,6 +25,8 @@ import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramOutput;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.ByteArrayInputStream;
@@ -56,6 +59,10 @@ final class NodeContainer implements ClusterNode {
   static final String OUTPUT = "/faultline";
 
   private static final int STOP_SECONDS = 3;
+
+  /** Longer than the nemesis waits for a shutdown before it kills the node. */
+  private static final int SHUTDOWN_SECONDS = 30;
+
   private static final Duration CLEANSE_WITHIN = Duration.ofSeconds(2);
   private static final int PAUSE_ATTEMPTS = 10;
   private static final long PAUSE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -64,12 +71,14 @@ final class NodeContainer implements ClusterNode {
 
   private static final String HEALTHY = "healthy";
 
+  /** One version of the node: its image, and its command for joining the given members. */
+  private record Version(Service service, Function<List<String>, Launch> commands) {}
+
   private final DockerInfrastructure infrastructure;
   private final DockerClient client;
   private final Pod pod;
   private final String node;
-  private final Service service;
-  private final Function<List<String>, Launch> commands;
+  private final Version original;
   private final @Nullable Path certificates;
   private final Path log;
   private final ProgramOutput output;
@@ -77,6 +86,8 @@ final class NodeContainer implements ClusterNode {
   private final AtomicInteger restarts = new AtomicInteger();
   private final CommandRunner commandRunner;
 
+  private @Nullable Version upgraded;
+  private Version installed;
   private Launch command;
   private boolean wasErased;
   private String id;
@@ -105,8 +116,9 @@ final class NodeContainer implements ClusterNode {
     this.client = infrastructure.engine.client();
     this.pod = Objects.requireNonNull(infrastructure.pods.get(node), node);
     this.node = node;
-    this.service = Objects.requireNonNull(infrastructure.services.get(node), node);
-    this.commands = commands;
+    this.original =
+        new Version(Objects.requireNonNull(infrastructure.services.get(node), node), commands);
+    this.installed = original;
     this.certificates = certificates;
     this.log = log;
     this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
@@ -114,21 +126,36 @@ final class NodeContainer implements ClusterNode {
     this.commandRunner = infrastructure.commands(node, output, this::watchExit);
     this.command = commands.apply(List.of());
     try {
-      this.id = create(command);
+      this.id = create(command, /* keepsVolumes= */ false);
       client.renameContainerCmd(id).withName(infrastructure.containerName(node)).exec();
     } catch (DockerException e) {
       throw new IOException("cannot create the container of " + node + ": " + e.getMessage(), e);
     }
   }
 
-  /** Creates an unnamed container and returns its id. */
-  private String create(Launch launch) throws IOException {
-    output.create(/* withHistories= */ service.usesNames());
+  /** Sets the commands of the new version, as those of the constructor are for the original. */
+  void prepareUpgrade(Function<List<String>, Launch> commands) {
+    upgraded =
+        new Version(
+            Objects.requireNonNull(infrastructure.upgradedServices.get(node), node), commands);
+  }
+
+  private Service service() {
+    return installed.service();
+  }
+
+  /**
+   * Creates an unnamed container and returns its id.
+   *
+   * @param keepsVolumes whether it takes over the anonymous volumes of the current container
+   */
+  private String create(Launch launch, boolean keepsVolumes) throws IOException {
+    output.create(/* withHistories= */ service().usesNames());
     List<String> environment =
         launch.with(ProgramOutput.ofNode(OUTPUT)).environment().entrySet().stream()
             .map(entry -> entry.getKey() + "=" + entry.getValue())
             .toList();
-    ContainerImage image = service.image();
+    ContainerImage image = service().image();
     CreateContainerCmd create =
         client
             .createContainerCmd(image.reference())
@@ -136,14 +163,14 @@ final class NodeContainer implements ClusterNode {
             .withEnv(environment)
             .withAttachStdout(true)
             .withAttachStderr(true)
-            .withHostConfig(hostConfig(output.directory().toString()));
+            .withHostConfig(hostConfig(output.directory().toString(), keepsVolumes));
     if (!image.entryPoint().isEmpty()) {
       create.withEntrypoint(image.entryPoint());
     }
     if (!launch.words().isEmpty()) {
       create.withCmd(launch.words());
     }
-    service.settings().accept(create);
+    service().settings().accept(create);
     String created = create.exec().getId();
     if (certificates != null) {
       client
@@ -152,10 +179,10 @@ final class NodeContainer implements ClusterNode {
           .withRemotePath("/")
           .exec();
     }
-    if (!service.files().isEmpty()) {
+    if (!service().files().isEmpty()) {
       client
           .copyArchiveToContainerCmd(created)
-          .withTarInputStream(new ByteArrayInputStream(archive(service.files())))
+          .withTarInputStream(new ByteArrayInputStream(archive(service().files())))
           .withRemotePath("/")
           .exec();
     }
@@ -186,9 +213,13 @@ final class NodeContainer implements ClusterNode {
    * because, unlike a mount, that also works with a remote engine on which the directory does not
    * exist. A bind is sent as {@code SOURCE:TARGET}, so a path with a colon needs a mount.
    */
-  private HostConfig hostConfig(String outputDirectory) {
+  private HostConfig hostConfig(String outputDirectory, boolean keepsVolumes) {
     HostConfig host = HostConfig.newHostConfig().withNetworkMode("container:" + pod.id());
     List<Mount> mounts = mounts();
+    if (keepsVolumes) { // As 'docker compose up' does when it recreates a container.
+      host.withVolumesFrom(new VolumesFrom(id));
+      mounts.removeIf(mount -> mount.getType() == MountType.VOLUME && mount.getSource() == null);
+    }
     if (outputDirectory.contains(":")) {
       mounts.add(
           new Mount().withType(MountType.BIND).withSource(outputDirectory).withTarget(OUTPUT));
@@ -200,7 +231,7 @@ final class NodeContainer implements ClusterNode {
 
   private List<Mount> mounts() {
     List<Mount> mounts = new ArrayList<>();
-    service
+    service()
         .mounts()
         .forEach(mount ->
             mounts.add(
@@ -212,14 +243,14 @@ final class NodeContainer implements ClusterNode {
           new Mount()
               .withType(MountType.BIND)
               .withSource(disk.place().toString())
-              .withTarget(service.image().dataDirectory()));
+              .withTarget(service().image().dataDirectory()));
     }
     return mounts;
   }
 
   @Override
   public Map<String, Milestone> startsAfter() {
-    return service.startsAfter();
+    return service().startsAfter();
   }
 
   @Override
@@ -247,7 +278,7 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public Optional<CommandRunner> commands() {
-    return service.usesNames() ? Optional.of(commandRunner) : Optional.empty();
+    return service().usesNames() ? Optional.of(commandRunner) : Optional.empty();
   }
 
   /** Returns a test of whether the current incarnation is over, or has been replaced. */
@@ -281,12 +312,12 @@ final class NodeContainer implements ClusterNode {
    * applies, in which case a restart is scheduled, or if {@link CleanExits} accepts it.
    */
   private boolean isExitAcceptable(int exitCode, @Nullable ContainerIncarnation ended) {
-    if (service.restart().restarts(exitCode, restarts.get())) {
+    if (service().restart().restarts(exitCode, restarts.get())) {
       restarts.incrementAndGet();
-      infrastructure.later(service.restart().delay(), () -> restart(ended));
+      infrastructure.later(service().restart().delay(), () -> restart(ended));
       return true;
     }
-    return exitCode == 0 && infrastructure.cleanExits.accept(service);
+    return exitCode == 0 && infrastructure.cleanExits.accept(service());
   }
 
   private boolean isFinishedJob() {
@@ -392,11 +423,48 @@ final class NodeContainer implements ClusterNode {
     if (isRunning()) {
       return;
     }
-    Launch joining = commands.apply(members);
+    Launch joining = installed.commands().apply(members);
     if (!joining.equals(command)) {
       replace(joining, true);
     }
     start();
+  }
+
+  @Override
+  public synchronized void terminate() {
+    infrastructure.cleanExits.faultInjected();
+    isWantedDown = true;
+    ContainerIncarnation current = incarnation;
+    if (current != null && isRunning()) {
+      current.markKilled();
+      String stopping = id;
+      // Unlike a plain signal, this respects the image's STOPSIGNAL. It blocks until the exit.
+      infrastructure.later(Duration.ZERO, () -> stop(stopping, SHUTDOWN_SECONDS));
+    }
+  }
+
+  @Override
+  public synchronized void install(boolean isUpgraded) throws IOException {
+    installed = isUpgraded ? Objects.requireNonNull(upgraded) : original;
+    replace(installed.commands().apply(List.of()), true);
+  }
+
+  @Override
+  public void backUp(Corruption corruption) throws IOException {
+    if (disk.canFail()) {
+      disk.backUp(corruption);
+    } else {
+      data().backUp(corruption);
+    }
+  }
+
+  @Override
+  public Optional<Damage> corrupt(Corruption corruption) throws IOException {
+    return disk.canFail() ? disk.corrupt(corruption) : data().corrupt(corruption);
+  }
+
+  private ContainerData data() {
+    return new ContainerData(client, id, service().image().dataDirectory());
   }
 
   /**
@@ -409,8 +477,9 @@ final class NodeContainer implements ClusterNode {
       last.awaitLog();
     }
     try {
-      String created = create(next);
-      if (withData && !disk.canFail()) {
+      boolean hasDataDirectory = !service().image().dataDirectory().isEmpty();
+      String created = create(next, withData && !hasDataDirectory);
+      if (withData && hasDataDirectory && !disk.canFail()) {
         copyData(created);
       }
       client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
@@ -423,7 +492,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   private void copyData(String to) throws IOException {
-    String directory = service.image().dataDirectory();
+    String directory = service().image().dataDirectory();
     InputStream data;
     try {
       data = client.copyArchiveFromContainerCmd(id, directory).exec();
@@ -536,7 +605,7 @@ final class NodeContainer implements ClusterNode {
   public void plugIn() {
     pod.plugIn();
     try {
-      pod.cleanse(service.image().clientPort(), CLEANSE_WITHIN);
+      pod.cleanse(service().image().clientPort(), CLEANSE_WITHIN);
     } catch (IOException unused) {
       // The connections recover on their own, only later.
     }
@@ -548,18 +617,19 @@ final class NodeContainer implements ClusterNode {
     ContainerIncarnation current = incarnation;
     if (current != null) {
       current.markKilled();
-      stop();
+      stop(id, STOP_SECONDS);
       current.awaitLog();
     }
     DockerSweeper.remove(client, id);
   }
 
-  private void stop() {
+  private void stop(String container, int seconds) {
     try {
-      if (Boolean.TRUE.equals(state().getPaused())) {
-        client.unpauseContainerCmd(id).exec();
+      if (Boolean.TRUE.equals(
+          client.inspectContainerCmd(container).exec().getState().getPaused())) {
+        client.unpauseContainerCmd(container).exec();
       }
-      client.stopContainerCmd(id).withTimeout(STOP_SECONDS).exec();
+      client.stopContainerCmd(container).withTimeout(seconds).exec();
     } catch (NotModifiedException | NotFoundException unused) {
       // It has already exited.
     }

@@ -8,6 +8,8 @@ import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.machine.FakeTime;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
@@ -47,16 +49,22 @@ final class NodeProcess implements ClusterNode {
    */
   record Start(Launch launch, @Nullable FakeTime clock) {}
 
-  /** Prepares the start of a node that joins the given members with an empty disk. */
-  interface Joining {
-    Start with(List<String> members) throws IOException;
+  /** Prepares starts that differ from the first. */
+  interface Starts {
+    /** Returns the start of a node that joins {@code members} with an empty disk. */
+    Start joining(List<String> members) throws IOException;
+
+    /** Switches to the new or the original version, and returns its start with existing data. */
+    default Start install(boolean upgraded) throws IOException {
+      throw new UnsupportedOperationException("this node has only one version");
+    }
   }
 
   private final String name;
   private final int clientPort;
   private Start start;
   private ClockState clockState = ClockState.RIGHT;
-  private final Joining joining;
+  private final Starts starts;
   private final Path log;
   private final RunLedger ledger;
   private final IntConsumer onUnaskedExit;
@@ -68,7 +76,7 @@ final class NodeProcess implements ClusterNode {
   /**
    * Creates the controller for the process of node {@code name}, without starting it.
    *
-   * @param joining prepares a start that joins a running cluster
+   * @param starts prepares the starts after a replacement or an upgrade
    * @param disk holds the node's data
    * @param onUnaskedExit called with the exit code, on any thread, when the process exits
    *     unexpectedly, without {@link #kill}
@@ -77,7 +85,7 @@ final class NodeProcess implements ClusterNode {
       String name,
       int clientPort,
       Start start,
-      Joining joining,
+      Starts starts,
       NodeDisk disk,
       Path log,
       RunLedger ledger,
@@ -85,7 +93,7 @@ final class NodeProcess implements ClusterNode {
     this.name = name;
     this.clientPort = clientPort;
     this.start = start;
-    this.joining = joining;
+    this.starts = starts;
     this.disk = disk;
     this.log = log;
     this.ledger = ledger;
@@ -231,12 +239,41 @@ final class NodeProcess implements ClusterNode {
   public void join(List<String> members) throws IOException {
     if (!isRunning()) {
       endClock(start);
-      start = joining.with(members);
-      if (start.clock() != null) {
-        start.clock().set(clockState); // A clock fault may be active.
-      }
+      use(starts.joining(members));
       start();
     }
+  }
+
+  @Override
+  public void install(boolean upgraded) throws IOException {
+    endClock(start);
+    use(starts.install(upgraded));
+  }
+
+  private void use(Start next) throws IOException {
+    start = next;
+    if (next.clock() != null) {
+      next.clock().set(clockState); // A clock fault may be active.
+    }
+  }
+
+  @Override
+  public void terminate() throws IOException {
+    Life current = life;
+    if (current != null) {
+      current.askForEnd();
+      current.askedToEnd = current.program.tree().terminate();
+    }
+  }
+
+  @Override
+  public void backUp(Corruption corruption) throws IOException {
+    disk.backUp(corruption);
+  }
+
+  @Override
+  public Optional<Damage> corrupt(Corruption corruption) throws IOException {
+    return disk.corrupt(corruption);
   }
 
   /** Returns how many seconds a process may take to shut down gracefully. */
@@ -257,8 +294,7 @@ final class NodeProcess implements ClusterNode {
     if (current == null) {
       return;
     }
-    current.askForEnd();
-    current.askedToEnd = current.program.tree().terminate();
+    terminate();
     try {
       resume(); // A stopped process does not handle SIGTERM.
     } catch (IOException unused) {

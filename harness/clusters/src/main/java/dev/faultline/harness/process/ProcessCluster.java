@@ -86,8 +86,8 @@ public final class ProcessCluster {
             new NodeProcess(
                 node,
                 client.getPort(),
-                start(layout, addresses),
-                members -> joining(layout, addresses.joining(members)),
+                firstStart(layout, addresses),
+                new NodeStarts(layout, addresses),
                 disk,
                 layout.logDirectory().resolve(node).resolve("node.log"),
                 ledger,
@@ -115,12 +115,18 @@ public final class ProcessCluster {
     }
   }
 
+  private static NodeProcess.Start firstStart(ClusterLayout layout, NodeAddresses node)
+      throws IOException, EnvironmentException {
+    FirstStart.writeFiles(layout.system(), node, layout.options());
+    return start(layout, node);
+  }
+
   private static NodeProcess.Start start(ClusterLayout layout, NodeAddresses node)
       throws IOException, EnvironmentException {
     String output = layout.output(node.node()).directory().toAbsolutePath().toString();
     Launch launch =
         layout.system().process(node, layout.options()).with(ProgramOutput.ofNode(output));
-    FirstStart.writeFiles(layout.system(), node, layout.options());
+
     FakeTime clock =
         layout.system().systemOf(node.node()).timekeeping() == Timekeeping.LIBC
                 && FakeTime.isInstalled()
@@ -130,12 +136,35 @@ public final class ProcessCluster {
         ParentDeath.endsWithParent(clock == null ? launch : clock.launch()), clock);
   }
 
-  private static NodeProcess.Start joining(ClusterLayout layout, NodeAddresses node)
-      throws IOException {
-    try {
-      return start(layout, node);
-    } catch (EnvironmentException e) {
-      throw new IOException(e.getMessage(), e);
+  /** The later starts of one node. */
+  private static final class NodeStarts implements NodeProcess.Starts {
+    private final ClusterLayout original;
+    private final NodeAddresses node;
+    private ClusterLayout installed;
+
+    NodeStarts(ClusterLayout original, NodeAddresses node) {
+      this.original = original;
+      this.node = node;
+      this.installed = original;
+    }
+
+    @Override
+    public NodeProcess.Start joining(List<String> members) throws IOException {
+      try {
+        return firstStart(installed, node.joining(members));
+      } catch (EnvironmentException e) {
+        throw new IOException(e.getMessage(), e);
+      }
+    }
+
+    @Override
+    public NodeProcess.Start install(boolean upgraded) throws IOException {
+      installed = upgraded ? original.upgraded().orElseThrow() : original;
+      try {
+        return start(installed, node);
+      } catch (EnvironmentException e) {
+        throw new IOException(e.getMessage(), e);
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import static dev.faultline.harness.cluster.Platform.SSH;
 import static dev.faultline.nemeses.Capability.BANDWIDTH;
 import static dev.faultline.nemeses.Capability.CLOCK_RATE;
 import static dev.faultline.nemeses.Capability.CLOCK_SET;
+import static dev.faultline.nemeses.Capability.CORRUPT;
 import static dev.faultline.nemeses.Capability.CUT;
 import static dev.faultline.nemeses.Capability.DISCONNECT;
 import static dev.faultline.nemeses.Capability.DISK;
@@ -22,8 +23,10 @@ import static dev.faultline.nemeses.Capability.ONE_WAY;
 import static dev.faultline.nemeses.Capability.PACKET_DROP;
 import static dev.faultline.nemeses.Capability.PAUSE;
 import static dev.faultline.nemeses.Capability.RESET;
+import static dev.faultline.nemeses.Capability.REWRITE_FILES;
 import static dev.faultline.nemeses.Capability.SLICE;
 import static dev.faultline.nemeses.Capability.SLOW;
+import static dev.faultline.nemeses.Capability.UPGRADE;
 
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -106,6 +109,10 @@ public record CapabilityTable(
           row(List.of(DISK), List.of(PROCESS), Requirement.FUSE),
           row(List.of(DISK), List.of(DOCKER), Requirement.FUSE, Requirement.DATA_DIRECTORY),
           row(List.of(DISK_STALL), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
+          row(
+              List.of(UPGRADE, CORRUPT, REWRITE_FILES),
+              List.of(PROCESS, DOCKER, JAVA_SIMULATOR, LINUX_SIMULATOR)),
+          row(List.of(CORRUPT), List.of(IN_PROCESS_SIMULATOR)),
           row(List.of(CLOCK_RATE), SIMULATORS),
           row(List.of(CLOCK_RATE), List.of(PROCESS, DOCKER, SSH), Requirement.SERVED_CLOCK),
           row(List.of(CLOCK_SET), SIMULATORS, Requirement.WALL_CLOCK),

@@ -27,6 +27,7 @@ import java.util.Optional;
  * @param logDirectory the parent of the nodes' log directories
  * @param certificates issues the nodes' TLS certificates, if they use TLS
  * @param disksCanFail whether to set up the nodes' disks for fault injection
+ * @param upgrade the version that nodes may be restarted on
  */
 public record ClusterLayout(
     SystemUnderTest system,
@@ -37,7 +38,8 @@ public record ClusterLayout(
     Path dataDirectory,
     Path logDirectory,
     Optional<NodeCertificates> certificates,
-    boolean disksCanFail) {
+    boolean disksCanFail,
+    Optional<Upgrade> upgrade) {
 
   public ClusterLayout {
     nodes = List.copyOf(nodes);
@@ -75,6 +77,45 @@ public record ClusterLayout(
       case JAVA, NAMES -> kind == ClusterKind.PROCESS;
       case DIRECT -> false;
     };
+  }
+
+  /** Creates the layout of a cluster whose nodes keep their version. */
+  public ClusterLayout(
+      SystemUnderTest system,
+      SystemOptions options,
+      List<String> nodes,
+      LinkBackend links,
+      long linkSeed,
+      Path dataDirectory,
+      Path logDirectory,
+      Optional<NodeCertificates> certificates,
+      boolean disksCanFail) {
+    this(
+        system,
+        options,
+        nodes,
+        links,
+        linkSeed,
+        dataDirectory,
+        logDirectory,
+        certificates,
+        disksCanFail,
+        Optional.empty());
+  }
+
+  /** Returns the layout of this cluster after its upgrade; empty if it has none. */
+  public Optional<ClusterLayout> upgraded() {
+    return upgrade.map(next ->
+        new ClusterLayout(
+            next.system(),
+            next.options(),
+            nodes,
+            links,
+            linkSeed,
+            dataDirectory,
+            logDirectory,
+            certificates,
+            disksCanFail));
   }
 
   /** Returns the files through which {@code node} reports assertions. */

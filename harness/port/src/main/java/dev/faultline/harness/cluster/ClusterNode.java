@@ -4,6 +4,8 @@ import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
@@ -141,6 +143,26 @@ public interface ClusterNode {
    */
   default DiskState tryDisk() throws IOException {
     throw new UnsupportedOperationException("the disk of this node cannot be made to fail");
+  }
+
+  /** Asks the node to shut down, and does not wait. Its exit then counts as requested. */
+  default void terminate() throws IOException {
+    throw new UnsupportedOperationException("this node cannot be upgraded");
+  }
+
+  /** Selects the new or the original version for the next starts. The node must be down. */
+  default void install(boolean upgraded) throws IOException {
+    throw new UnsupportedOperationException("this node cannot be upgraded");
+  }
+
+  /** Passes the node's data directory to {@link Corruption#backUp}. The node may be running. */
+  default void backUp(Corruption corruption) throws IOException {
+    throw new UnsupportedOperationException("the data of this node cannot be read");
+  }
+
+  /** Damages the node's data. The node must be down. */
+  default Optional<Damage> corrupt(Corruption corruption) throws IOException {
+    throw new UnsupportedOperationException("the data of this node cannot be damaged");
   }
 
   /** Stops the node permanently, gracefully if possible, and waits until it has exited. */

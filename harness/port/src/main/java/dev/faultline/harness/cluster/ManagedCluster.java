@@ -52,6 +52,7 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
    * Checks that {@code node} is ready to serve, before a run begins. Completes exceptionally if it
    * is unhealthy. Always succeeds if the system has no health check.
    */
+  @Override
   CompletionStage<Void> checkHealth(String node);
 
   /**

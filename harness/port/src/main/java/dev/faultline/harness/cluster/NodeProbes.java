@@ -1,8 +1,10 @@
 package dev.faultline.harness.cluster;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.DeclaredSystem;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.NodeCondition;
@@ -204,6 +206,20 @@ public final class NodeProbes implements AutoCloseable {
             reported.isEmpty()
                 ? BlockingProbe.ask(() -> system.version(clients))
                 : CompletableFuture.completedFuture(reported));
+  }
+
+  /** See {@link dev.faultline.nemeses.Cluster#version(String)}. */
+  public CompletionStage<Optional<String>> version(String node) {
+    CompletionStage<Optional<String>> reported =
+        statusProbe == null
+            ? CompletableFuture.completedFuture(Optional.empty())
+            : statusProbe.version(node, TIMEOUT);
+    // The version in a system file is that of the whole cluster before any upgrade.
+    boolean isDeclared = system instanceof DeclaredSystem file && file.version().isPresent();
+    return reported.thenCompose(version ->
+        version.isPresent() || isDeclared
+            ? CompletableFuture.completedFuture(version)
+            : BlockingProbe.ask(() -> system.version(Maps.filterKeys(clients, node::equals))));
   }
 
   /** Returns the distinct versions that {@code nodes} report, separated by commas, if any do. */

@@ -9,6 +9,8 @@ import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -258,6 +260,26 @@ public final class ThreadedCluster implements ManagedCluster {
     return ask(node, ClusterNode::tryDisk);
   }
 
+  @Override
+  public CompletionStage<Void> terminate(String node) {
+    return act(node, ClusterNode::terminate);
+  }
+
+  @Override
+  public CompletionStage<Void> install(String node, boolean upgraded) {
+    return act(node, one -> one.install(upgraded));
+  }
+
+  @Override
+  public CompletionStage<Void> backUp(String node, Corruption corruption) {
+    return act(node, one -> one.backUp(corruption));
+  }
+
+  @Override
+  public CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
+    return ask(node, one -> one.corrupt(corruption));
+  }
+
   private boolean servesClocks() {
     return layout.system().timekeeping() == Timekeeping.SERVED;
   }
@@ -346,6 +368,11 @@ public final class ThreadedCluster implements ManagedCluster {
   @Override
   public CompletionStage<Optional<String>> version() {
     return probes.version();
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> version(String node) {
+    return probes.version(node);
   }
 
   @Override

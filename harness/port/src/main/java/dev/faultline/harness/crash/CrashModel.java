@@ -264,6 +264,15 @@ public final class CrashModel implements Closeable {
     complete(beginSyncAll());
   }
 
+  /**
+   * Treats the current state of all files as durable, even after a failed sync or with a mapping.
+   * Files can then be changed without the model's knowledge. No program may be using them.
+   */
+  public void forgetAll() throws IOException {
+    syncAll();
+    closeFiles();
+  }
+
   /** Makes the changes that {@code sync} covers durable. */
   public void complete(Sync sync) throws IOException {
     finish(sync, /* succeeds= */ true);

@@ -18,6 +18,8 @@ import dev.faultline.harness.system.SimulatedNode;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import java.io.IOException;
@@ -380,6 +382,11 @@ public final class SimulatedCluster extends VirtualCluster {
   public CompletionStage<Void> startEmpty(String node) {
     host(node).wipe();
     return start(node);
+  }
+
+  @Override
+  public CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
+    return CompletableFuture.completedFuture(host(node).disk.corrupt(corruption));
   }
 
   @Override

@@ -1,6 +1,8 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.system.SimulatedJournal;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.raft.log.LogDirectory;
 import dev.faultline.raft.log.MemoryDirectory;
@@ -9,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -98,7 +101,7 @@ final class SimulatedDisk {
     directory.crash(kept);
     journal.crash(kept);
     if (!directory.isDamaged() && world.brings(SimulatorFault.DECAY, random)) {
-      directory.damage(random);
+      var unused = directory.damage(random, name -> true);
     }
     Map<String, Integer> left = directory.sizes();
     return () ->
@@ -107,6 +110,13 @@ final class SimulatedDisk {
                 new MachineEvent.LeftFile(
                     file.getKey(), file.getValue(), written.getOrDefault(file.getKey(), 0)))
             .toList();
+  }
+
+  /** Flips a bit as the background fault does, at a time that the fault plan has chosen. */
+  Optional<Damage> corrupt(Corruption corruption) {
+    return directory
+        .damage(corruption.random(), corruption::includes)
+        .map(bit -> Damage.ofFlippedBits(bit.file(), List.of(bit.offset())));
   }
 
   /** Returns whether a bit on the disk has been flipped, which the node must detect. */

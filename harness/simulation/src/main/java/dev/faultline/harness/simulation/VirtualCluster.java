@@ -3,6 +3,7 @@ package dev.faultline.harness.simulation;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ManagedCluster;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.Scheduler;
@@ -105,6 +106,15 @@ public abstract class VirtualCluster implements ManagedCluster {
    */
   public CommandRunner commands(CommandFiles files) throws EnvironmentException, IOException {
     throw new UnsupportedOperationException("the nodes have no sockets for test commands");
+  }
+
+  /**
+   * Sets the version that {@link #install} selects.
+   *
+   * @throws UnsupportedOperationException unless the nodes are programs
+   */
+  public void prepareUpgrade(Upgrade upgrade) {
+    throw new UnsupportedOperationException("the nodes have no program to replace");
   }
 
   /**

@@ -1,17 +1,22 @@
 package dev.faultline.harness.linux;
 
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.linux.abi.Signal;
 import dev.faultline.harness.linux.fs.FileMetadata;
 import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
+import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.task.LinuxWorld;
+import dev.faultline.harness.linux.task.SignalInfo;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,16 +34,22 @@ final class LinuxMachine implements NodeMachine {
     LinuxWorld world() throws IOException;
   }
 
+  /** Creates the machine's view of the file system, in which a program's code must be visible. */
+  interface Views {
+    FileSystemView of(ProgramFile program) throws EnvironmentException, IOException;
+  }
+
   private final Setup setup;
   private final Surroundings surroundings;
   private final LoopbackNetwork network;
   private final int slot;
-  private final ProgramFile program;
+  private final Views views;
   private final Worlds worlds;
   private final Set<String> knownProbes;
   private final LinuxClock clock;
   private final LinuxDisk disk;
-  private final FileSystemView view;
+  private ProgramFile program;
+  private FileSystemView view;
   private int incarnations;
   private @Nullable LinuxNode node;
   private @Nullable String missed;
@@ -58,17 +69,18 @@ final class LinuxMachine implements NodeMachine {
       int slot,
       int incarnations,
       ProgramFile program,
-      FileSystemView view,
+      Views views,
       Set<String> knownProbes,
       Worlds worlds)
-      throws IOException {
+      throws EnvironmentException, IOException {
     this.setup = setup;
     this.surroundings = surroundings;
     this.network = network;
     this.slot = slot;
     this.incarnations = incarnations;
     this.program = program;
-    this.view = view;
+    this.views = views;
+    this.view = views.of(program);
     this.knownProbes = knownProbes;
     this.worlds = worlds;
     this.clock = new LinuxClock(setup.clock());
@@ -151,6 +163,32 @@ final class LinuxMachine implements NodeMachine {
       missed = last.refusals().possibleCause();
       knownProbes.addAll(last.refusals().survivedProbes());
     }
+  }
+
+  @Override
+  public void terminate() throws IOException {
+    LinuxNode running = node;
+    if (running != null) {
+      LinuxWorld world = worlds.world();
+      world.onTracerThread(() -> {
+        for (LinuxProcess each : List.copyOf(running.processes())) {
+          if (!each.hasExited()) {
+            world.lifecycle().signals().send(each, SignalInfo.toProcess(Signal.SIGTERM, 0));
+          }
+        }
+      });
+    }
+  }
+
+  @Override
+  public void install(Launch launch) throws EnvironmentException, IOException {
+    program = ProgramFile.of(launch);
+    view = views.of(program);
+  }
+
+  @Override
+  public void forgetUnsyncedWrites() throws IOException {
+    disk.model().forgetAll();
   }
 
   @Override

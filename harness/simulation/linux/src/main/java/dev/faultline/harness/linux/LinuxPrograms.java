@@ -111,7 +111,7 @@ public final class LinuxPrograms implements NodePrograms {
               slot,
               incarnations,
               program,
-              view(setup, program),
+              installed -> view(setup, installed),
               knownProbes.computeIfAbsent(setup.node(), _ -> new LinkedHashSet<>()),
               () -> world(beside));
       machines.add(created);

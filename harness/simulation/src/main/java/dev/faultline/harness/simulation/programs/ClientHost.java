@@ -121,8 +121,11 @@ public abstract class ClientHost implements AutoCloseable {
   /** See {@link ProgramCluster#checkHealth}. */
   public abstract CompletionStage<Void> checkHealth(String node);
 
-  /** See {@link ProgramCluster#version}. */
+  /** See {@link ProgramCluster#version()}. */
   public abstract CompletionStage<Optional<String>> version();
+
+  /** See {@link ProgramCluster#version(String)}. */
+  public abstract CompletionStage<Optional<String>> version(String node);
 
   /** See {@link ProgramCluster#metrics}. */
   public abstract CompletionStage<String> metrics(String node, Duration timeout);

@@ -221,6 +221,14 @@ public final class EventLoopClientHost extends ClientHost {
   }
 
   @Override
+  public CompletionStage<Optional<String>> version(String node) {
+    return probe(() ->
+        statusProbe == null
+            ? CompletableFuture.completedFuture(Optional.empty())
+            : statusProbe.version(node, NodeProbes.TIMEOUT));
+  }
+
+  @Override
   public CompletionStage<String> metrics(String node, Duration timeout) {
     InetSocketAddress server = metrics.get(node);
     return server == null

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.programs;
 
+import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.Launch;
@@ -53,6 +54,18 @@ public interface NodeMachine {
    * own.
    */
   void kill() throws IOException;
+
+  /** Sends SIGTERM to the program if it is running. Its exit is reported like any other. */
+  void terminate() throws IOException;
+
+  /** Sets the command for the next starts. The program must not be running. */
+  void install(Launch launch) throws EnvironmentException, IOException;
+
+  /**
+   * Makes the files durable as they are, so that the caller may change them. The program must not
+   * be running.
+   */
+  void forgetUnsyncedWrites() throws IOException;
 
   /**
    * Simulates a power failure: the program and its operating system stop without a graceful close

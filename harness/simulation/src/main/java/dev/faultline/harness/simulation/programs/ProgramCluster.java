@@ -10,6 +10,7 @@ import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.MemberChanges;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.simulation.ClusterEffort;
@@ -27,6 +28,8 @@ import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
@@ -38,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -86,6 +90,7 @@ public final class ProgramCluster extends VirtualCluster {
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
   private final RandomGenerator power;
   private @Nullable MemberChanges members;
+  private @Nullable Upgrade upgrade;
   private SimulatorFaultRates settings;
 
   /** The number of fsyncs by machines that have since been replaced. */
@@ -121,6 +126,11 @@ public final class ProgramCluster extends VirtualCluster {
      */
     boolean hasLostPower;
 
+    /** Whether the running program has been asked to shut down. */
+    boolean isTerminating;
+
+    boolean isUpgraded;
+
     ProgramNode(NodeAddresses addresses, SimulatedClock clock, MachineFactory factory)
         throws EnvironmentException, IOException {
       this.addresses = addresses;
@@ -151,6 +161,7 @@ public final class ProgramCluster extends VirtualCluster {
     public void kill() throws IOException {
       machine.kill();
       condition = NodeCondition.DOWN;
+      isTerminating = false;
     }
 
     @Override
@@ -294,18 +305,26 @@ public final class ProgramCluster extends VirtualCluster {
   private NodeMachine.Setup machineSetup(NodeAddresses node, SimulatedClock clock)
       throws EnvironmentException, IOException {
     String name = node.node();
-    Launch launch = system.process(node, options);
-    boolean hasRoles = !system.roles(List.of(name)).named().isEmpty();
+
     return new NodeMachine.Setup(
         name,
-        ProgramOutput.addToSimulated(
-            hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch), output(name)),
+        launch(node, false),
         Path.of(node.dataDirectory()),
         scratch.path().resolve(name + OUTPUT),
         log(name),
         clock,
         code -> exited(name, code),
         () -> scheduler.post(() -> powerFails(name)));
+  }
+
+  private Launch launch(NodeAddresses node, boolean isUpgraded)
+      throws EnvironmentException, IOException {
+    Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
+    Launch launch =
+        next == null ? system.process(node, options) : next.system().process(node, next.options());
+    boolean hasRoles = !system.roles(List.of(node.node())).named().isEmpty();
+    return ProgramOutput.addToSimulated(
+        hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch), output(node.node()));
   }
 
   NodePrograms.Machines linuxMachines() throws EnvironmentException {
@@ -435,6 +454,9 @@ public final class ProgramCluster extends VirtualCluster {
           NodeAddresses joining = node.addresses.joining(all);
           FirstStart.writeFiles(system, joining, options);
           node.machine = node.factory.machine(machineSetup(joining, node.clock));
+          if (node.isUpgraded) {
+            node.machine.install(launch(joining, true));
+          }
           node.machine.become(settings);
         }
         return start(name).thenCompose(unused -> resume(name));
@@ -448,6 +470,52 @@ public final class ProgramCluster extends VirtualCluster {
   public CompletionStage<Void> startEmpty(String name) {
     Hosts hosts = new Hosts();
     return hosts.erase(name).thenCompose(unused -> hosts.startJoining(name, List.of()));
+  }
+
+  @Override
+  public void prepareUpgrade(Upgrade next) {
+    upgrade = next;
+  }
+
+  @Override
+  public CompletionStage<Void> terminate(String name) {
+    ProgramNode node = node(name);
+    node.isTerminating = node.isOn();
+    return perform("terminate " + name, node.machine::terminate);
+  }
+
+  @Override
+  public CompletionStage<Void> install(String name, boolean isUpgraded) {
+    ProgramNode node = node(name);
+    return perform(
+        "change the version of " + name,
+        () -> {
+          try {
+            node.machine.install(launch(node.addresses, isUpgraded));
+            node.isUpgraded = isUpgraded;
+          } catch (EnvironmentException e) {
+            throw new IOException(e.what(), e);
+          }
+        });
+  }
+
+  @Override
+  public CompletionStage<Void> backUp(String name, Corruption corruption) {
+    Path data = Path.of(node(name).addresses.dataDirectory());
+    return perform("copy the data of " + name, () -> corruption.backUp(data));
+  }
+
+  @Override
+  public CompletionStage<Optional<Damage>> corrupt(String name, Corruption corruption) {
+    ProgramNode node = node(name);
+    List<Damage> done = new ArrayList<>();
+    return perform(
+            "damage the data of " + name,
+            () -> {
+              node.machine.forgetUnsyncedWrites();
+              corruption.apply(Path.of(node.addresses.dataDirectory())).ifPresent(done::add);
+            })
+        .thenApply(unused -> done.stream().findFirst());
   }
 
   @Override
@@ -467,7 +535,8 @@ public final class ProgramCluster extends VirtualCluster {
   private void exited(String name, int code) {
     ProgramNode node = node(name);
     // Such a node is restarted when the disk recovers or the fault ends.
-    boolean isExcused = node.machine.hasDiskRefused() || !node.faultsThatMayCrash.isEmpty();
+    boolean isExcused =
+        node.machine.hasDiskRefused() || node.isTerminating || !node.faultsThatMayCrash.isEmpty();
     perform(
         "handle the exit of " + name,
         () -> {
@@ -550,6 +619,7 @@ public final class ProgramCluster extends VirtualCluster {
     ProgramNode node = node(name);
     node.condition = NodeCondition.DOWN;
     node.hasLostPower = true;
+    node.isTerminating = false;
     perform("cut the power of " + name, node.machine::losePower);
   }
 
@@ -617,6 +687,11 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public CompletionStage<Optional<String>> version() {
     return clientHost.version();
+  }
+
+  @Override
+  public CompletionStage<Optional<String>> version(String name) {
+    return clientHost.version(name);
   }
 
   @Override

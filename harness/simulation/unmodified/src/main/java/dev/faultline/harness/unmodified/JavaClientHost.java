@@ -200,6 +200,11 @@ final class JavaClientHost extends ClientHost {
   }
 
   @Override
+  public CompletionStage<Optional<String>> version(String node) {
+    return onThread(() -> probes().version(node));
+  }
+
+  @Override
   public CompletionStage<String> metrics(String node, Duration timeout) {
     return onThread(() -> probes().metrics(node, timeout));
   }

@@ -5,6 +5,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,11 +18,14 @@ import org.jspecify.annotations.Nullable;
 /** A simulated machine whose node is a Java program that runs inside this JVM. */
 final class JavaMachine implements NodeMachine {
 
+  /** The exit code of a JVM that has handled SIGTERM. */
+  private static final int TERMINATED = 143;
+
   private final Setup setup;
   private final Surroundings around;
   private final JavaFiles files;
   private final JavaWorld world;
-  private final JavaCommand command;
+  private JavaCommand command;
   private final JavaDisk disk;
   private @Nullable JavaProcess process;
   private @Nullable String missed;
@@ -68,7 +72,8 @@ final class JavaMachine implements NodeMachine {
             code -> around.scheduler().post(() -> exited(code)));
     process = begun;
     disk.onProgramStart();
-    world.start(begun, () -> begun.main(command));
+    JavaCommand installed = command;
+    world.start(begun, () -> begun.main(installed));
   }
 
   private void exited(int code) {
@@ -89,6 +94,24 @@ final class JavaMachine implements NodeMachine {
       process = null;
       disk.onProgramExit();
     }
+  }
+
+  @Override
+  public void terminate() {
+    JavaProcess running = process;
+    if (running != null && !running.isDead()) {
+      world.start(running, () -> running.exit(TERMINATED));
+    }
+  }
+
+  @Override
+  public void install(Launch launch) throws EnvironmentException {
+    command = JavaCommand.of(launch);
+  }
+
+  @Override
+  public void forgetUnsyncedWrites() throws IOException {
+    disk.model().forgetAll();
   }
 
   @Override

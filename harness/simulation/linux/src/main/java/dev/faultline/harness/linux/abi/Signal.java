@@ -11,6 +11,7 @@ public final class Signal {
   public static final int SIGUSR1 = 10;
   public static final int SIGPIPE = 13;
   public static final int SIGALRM = 14;
+  public static final int SIGTERM = 15;
   public static final int SIGCHLD = 17;
   public static final int SIGCONT = 18;
   public static final int SIGSTOP = 19;

@@ -1,0 +1,136 @@
+package dev.faultline.harness.docker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.google.common.base.Strings;
+import dev.faultline.harness.FileTree;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+
+/**
+ * The data files of a container, which need not be running. They are reached through the engine's
+ * archive API, so the engine may be remote, and no path on the host is touched.
+ *
+ * @param directory the data directory in the container. If it is empty, as for a Compose service,
+ *     the data is in the container's writable volumes, all of which belong to the run
+ */
+record ContainerData(DockerClient client, String id, String directory) {
+  /** A file in the container: its absolute path, and its owner and mode. */
+  private record Original(Path path, TarArchiveEntry entry) {}
+
+  private List<Path> writableVolumes() {
+    return mounts().stream()
+        .filter(
+            mount -> !Strings.isNullOrEmpty(mount.getName()) && Boolean.TRUE.equals(mount.getRW()))
+        .map(ContainerData::target)
+        .toList();
+  }
+
+  private List<InspectContainerResponse.Mount> mounts() {
+    return Objects.requireNonNullElse(client.inspectContainerCmd(id).exec().getMounts(), List.of());
+  }
+
+  private static Path target(InspectContainerResponse.Mount mount) {
+    return Path.of(Objects.requireNonNull(mount.getDestination()).getPath());
+  }
+
+  void backUp(Corruption corruption) throws IOException {
+    Path copy = Files.createTempDirectory("faultline-data");
+    try {
+      var unused = download(copy, corruption);
+      corruption.backUp(copy);
+    } finally {
+      FileTree.delete(copy);
+    }
+  }
+
+  /** Damages a local copy of the data, and then uploads the one file that has changed. */
+  Optional<Damage> corrupt(Corruption corruption) throws IOException {
+    Path copy = Files.createTempDirectory("faultline-data");
+    try {
+      Map<String, Original> originals = download(copy, corruption);
+      Optional<Damage> damage = corruption.apply(copy);
+      if (damage.isPresent()) {
+        String file = damage.get().file();
+        upload(copy.resolve(file), Objects.requireNonNull(originals.get(file)), copy);
+      }
+      return damage;
+    } finally {
+      FileTree.delete(copy);
+    }
+  }
+
+  /** Copies the regular files that may be damaged, and returns them by their relative paths. */
+  private Map<String, Original> download(Path into, Corruption corruption) throws IOException {
+    Path base = Path.of(directory.isEmpty() ? "/" : directory);
+    List<Path> mountPoints = mounts().stream().map(ContainerData::target).toList();
+    List<Path> roots = directory.isEmpty() ? writableVolumes() : List.of(base);
+    Map<String, Original> originals = new LinkedHashMap<>();
+    for (Path root : roots) {
+      // The archive includes what is mounted below the root, which may be a directory of the host.
+      List<Path> foreign =
+          mountPoints.stream()
+              .filter(point -> point.startsWith(root) && !point.equals(root))
+              .toList();
+      try (TarArchiveInputStream tar =
+          new TarArchiveInputStream(
+              client.copyArchiveFromContainerCmd(id, root.toString()).exec(), UTF_8.name())) {
+        for (TarArchiveEntry entry; (entry = tar.getNextEntry()) != null; ) {
+          Path path = root.resolveSibling(entry.getName()).normalize();
+          String name = base.relativize(path).toString();
+          if (entry.getLinkFlag() == TarConstants.LF_NORMAL
+              && path.startsWith(root)
+              && foreign.stream().noneMatch(path::startsWith)
+              && corruption.includes(name)) {
+            Files.createDirectories(into.resolve(name).getParent());
+            Files.copy(tar, into.resolve(name));
+            originals.put(name, new Original(path, entry));
+          }
+        }
+      } catch (NotFoundException unused) {
+        // The node has not written any data yet.
+      }
+    }
+    return originals;
+  }
+
+  private void upload(Path file, Original original, Path scratch) throws IOException {
+    TarArchiveEntry entry = new TarArchiveEntry(String.valueOf(original.path().getFileName()));
+    entry.setSize(Files.size(file));
+    entry.setUserId(original.entry().getLongUserId());
+    entry.setGroupId(original.entry().getLongGroupId());
+    entry.setMode(original.entry().getMode());
+    Path archive = Files.createTempFile(scratch, "upload", ".tar");
+    try (TarArchiveOutputStream tar =
+        new TarArchiveOutputStream(Files.newOutputStream(archive), UTF_8.name())) {
+      tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
+      tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
+      tar.putArchiveEntry(entry);
+      Files.copy(file, tar);
+      tar.closeArchiveEntry();
+    }
+    try (InputStream content = Files.newInputStream(archive)) {
+      client
+          .copyArchiveToContainerCmd(id)
+          .withTarInputStream(content)
+          .withRemotePath(String.valueOf(original.path().getParent()))
+          .exec();
+    }
+  }
+}

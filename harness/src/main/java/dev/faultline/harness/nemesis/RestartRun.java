@@ -1,0 +1,283 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.checkers.faults.FaultWindow.Effect;
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.fault.ActiveFault;
+import dev.faultline.nemeses.fault.Variant.CorruptionShape;
+import dev.faultline.nemeses.fault.Variant.UpgradeShape;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.Trigger;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a step that stops one node, changes its version or damages its data, and
+ * starts it again. The step's duration is the time for which the node stays down after the change.
+ *
+ * <p>The change itself proves the step's effect, so no probes are needed.
+ */
+final class RestartRun implements Step {
+  /** How long a node may take to shut down before it is killed. */
+  private static final Duration SHUTDOWN_WITHIN = Duration.ofSeconds(5);
+
+  private static final Duration POLL_EVERY = Duration.ofMillis(50);
+
+  private enum State {
+    WAITING,
+    /** The step is due, and waits for its turn. */
+    QUEUED,
+    STOPPING,
+    CHANGING,
+    DOWN,
+    STARTING,
+    ENDED
+  }
+
+  private final FaultStep step;
+  private final PlanRunner runner;
+  private final Restarts restarts;
+  private final String node;
+  private final ActiveFault fault;
+
+  /** Null if the step belongs to an upgrade. */
+  private final @Nullable FileCorruption corruption;
+
+  private State state = State.WAITING;
+  private boolean aborted;
+  private FaultRecord record;
+
+  RestartRun(FaultStep step, PlanRunner runner, @Nullable FileCorruption corruption) {
+    this.step = step;
+    this.runner = runner;
+    this.restarts = runner.restarts;
+    this.fault = step.fault().resolve(step.id(), runner.roles, null);
+    this.node = fault.targets().getFirst();
+    this.corruption = corruption;
+    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
+  }
+
+  @Override
+  public FaultRecord record() {
+    return record;
+  }
+
+  @Override
+  public boolean ended() {
+    return state == State.ENDED;
+  }
+
+  private boolean isForward() {
+    return step.fault().variant() == UpgradeShape.FORWARD;
+  }
+
+  @Override
+  public void strike() {
+    if (state != State.WAITING) {
+      return;
+    }
+    state = State.QUEUED;
+    if (corruption == null) {
+      restarts.enqueue(this);
+    } else {
+      takeTurn();
+    }
+  }
+
+  /** Stops the node, unless it has exited or the upgrade has been called off. */
+  void takeTurn() {
+    runner.call(
+        () -> runner.cluster.condition(node),
+        PlanRunner.ANSWERED_WITHIN,
+        (condition, unused) -> {
+          if (state != State.QUEUED) {
+            return;
+          }
+          Optional<String> obstacle =
+              corruption == null ? restarts.obstacle(node, isForward()) : Optional.empty();
+          if (condition == NodeCondition.EXITED && !restarts.hasRefusedRollback(node)) {
+            runner.exited(node);
+            skip(node + " has exited");
+          } else if (obstacle.isPresent()) {
+            skip(obstacle.get());
+          } else {
+            stop(corruption == null && condition == NodeCondition.RUNNING);
+          }
+        });
+  }
+
+  private void stop(boolean gracefully) {
+    state = State.STOPPING;
+    record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, "");
+    runner.log.started(record);
+    if (!gracefully || runner.reconciler.faults().condition(node) != NodeCondition.RUNNING) {
+      kill();
+      return;
+    }
+    long deadlineNanos = runner.loop.nowNanos() + SHUTDOWN_WITHIN.toNanos();
+    runner.reconciler.add(
+        fault.mayCrashTargets(true),
+        settled ->
+            runner.call(
+                () -> runner.cluster.terminate(node),
+                PlanRunner.DONE_WITHIN,
+                (unused, unused2) -> awaitShutdown(deadlineNanos)));
+  }
+
+  private void awaitShutdown(long deadlineNanos) {
+    runner.call(
+        () -> runner.cluster.condition(node),
+        PlanRunner.ANSWERED_WITHIN,
+        (condition, unused) -> {
+          if (condition == NodeCondition.DOWN || condition == NodeCondition.EXITED) {
+            kill();
+          } else if (runner.loop.nowNanos() >= deadlineNanos) {
+            note(
+                Effect.PENDING,
+                "killed, because it did not shut down within "
+                    + SHUTDOWN_WITHIN.toSeconds()
+                    + " s");
+            kill();
+          } else if (state == State.STOPPING) {
+            runner.loop.after(POLL_EVERY.toNanos(), () -> awaitShutdown(deadlineNanos));
+          }
+        });
+  }
+
+  private void kill() {
+    if (state != State.STOPPING) {
+      return;
+    }
+    runner.reconciler.add(
+        fault,
+        settled -> {
+          settled.errors().forEach(this::trouble);
+          settled.defects().forEach(runner.log::injectionFailed);
+          if (state == State.STOPPING && settled.errors().isEmpty()) {
+            change();
+          } else if (state == State.STOPPING) {
+            note(Effect.INEFFECTIVE, node + " could not be stopped");
+            start();
+          }
+        });
+  }
+
+  private void change() {
+    state = State.CHANGING;
+    FileCorruption damaging = corruption;
+    if (damaging == null) {
+      runner.call(
+          () -> runner.cluster.install(node, isForward()),
+          PlanRunner.APPLIED_WITHIN,
+          (unused, error) -> {
+            if (error == null) {
+              restarts.installed(node, isForward());
+              note(Effect.EFFECTIVE, "");
+            }
+            changed(error);
+          });
+      return;
+    }
+    runner.call(
+        () -> runner.cluster.corrupt(node, damaging),
+        PlanRunner.APPLIED_WITHIN,
+        (damage, error) -> {
+          if (damage != null && damage.isPresent()) {
+            restarts.damaged(node, damage.get());
+            note(Effect.EFFECTIVE, damage.get().description());
+          } else if (error == null) {
+            boolean restores = step.fault().variant() == CorruptionShape.RESTORE;
+            note(Effect.SKIPPED, restores ? "no data file had changed" : "no data file was found");
+          }
+          changed(error);
+        });
+  }
+
+  private void changed(@Nullable Throwable error) {
+    state = State.DOWN;
+    if (error != null) {
+      // The node's data may be in any state now, so the system is not to blame for what follows.
+      String failure = node + ": " + step.fault().name() + " failed: " + StageFailure.words(error);
+      note(Effect.INEFFECTIVE, failure);
+      runner.log.killFailed(failure);
+    }
+    runner.log.placed(step.id());
+    runner.observed(new Trigger.FaultStarted(step.id()));
+    if (aborted) {
+      start();
+    } else {
+      runner.loop.after(step.duration().toNanos(), this::start);
+    }
+  }
+
+  private void start() {
+    if (state != State.STOPPING && state != State.DOWN) {
+      return;
+    }
+    state = State.STARTING;
+    runner.log.removing(step.id());
+    runner.reconciler.remove(
+        fault,
+        settled -> {
+          settled.errors().forEach(this::trouble);
+          settled.defects().forEach(runner.log::removalFailed);
+          runner.log.stopped(record);
+          runner.log.healed(step.id());
+          runner.observed(new Trigger.FaultStopped(step.id()));
+          if (corruption == null) {
+            restarts.awaitReady(node, this::end);
+          } else {
+            end();
+          }
+        });
+  }
+
+  @Override
+  public void abort() {
+    aborted = true;
+    switch (state) {
+      case WAITING, QUEUED -> {
+        record = record.with(Effect.SKIPPED, "the main phase ended before it began");
+        end();
+      }
+      case STOPPING -> {
+        note(Effect.SKIPPED, "cut short by the end of the main phase");
+        // A node that is shutting down still looks healthy, and would not be restarted.
+        runner.reconciler.add(fault, settled -> {});
+        start();
+      }
+      case DOWN -> start();
+      case CHANGING, STARTING, ENDED -> {}
+    }
+  }
+
+  /** Returns whether the step has begun, and has not ended. */
+  boolean isInProgress() {
+    return state != State.WAITING && state != State.ENDED;
+  }
+
+  private void skip(String why) {
+    record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.SKIPPED, why);
+    runner.log.started(record);
+    runner.log.stopped(record);
+    runner.observed(new Trigger.FaultStopped(step.id()));
+    end();
+  }
+
+  private void end() {
+    state = State.ENDED;
+    restarts.ended(this);
+    runner.finishIfAllEnded();
+  }
+
+  private void note(Effect effect, String what) {
+    boolean hasBoth = !record.detail().isEmpty() && !what.isEmpty();
+    record = record.with(effect, record.detail() + (hasBoth ? "; " : "") + what);
+  }
+
+  private void trouble(String what) {
+    runner.log.trouble(step.id() + ": " + what);
+  }
+}
