@@ -15,7 +15,12 @@ import picocli.CommandLine.Spec;
     description =
         "Run long campaigns that measure false alarms and detection rates. Not part of the test"
             + " suite.",
-    subcommands = {SoundnessCampaign.class, DetectionCampaign.class, PlantedCampaign.class})
+    subcommands = {
+      SoundnessCampaign.class,
+      DetectionCampaign.class,
+      PlantedCampaign.class,
+      EtcdBugsCampaign.class
+    })
 public final class EvidenceCommand implements Runnable, MaintainersCommand {
 
   @Spec CommandSpec spec;
@@ -23,6 +28,6 @@ public final class EvidenceCommand implements Runnable, MaintainersCommand {
   @Override
   public void run() {
     throw new CommandLine.ParameterException(
-        spec.commandLine(), "missing campaign; choose soundness, detection or planted");
+        spec.commandLine(), "missing campaign; choose soundness, detection, planted or etcd-bugs");
   }
 }

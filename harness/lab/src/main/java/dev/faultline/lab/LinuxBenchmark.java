@@ -14,15 +14,11 @@ import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.lab.SimulationBenchmark.Cost;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,15 +37,6 @@ import picocli.CommandLine.Option;
           + " background faults."
     })
 public final class LinuxBenchmark extends LabCommand {
-
-  /** The clock tick in which Linux reports CPU time, 1/100 s. */
-  private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-
-  /**
-   * Index of {@code cutime}, the CPU time of exited children, in {@code /proc/self/stat}, counted
-   * from the field after the command name.
-   */
-  private static final int CHILDREN_TIME = 13;
 
   private static final String ALL_FAULTS =
       Arrays.stream(SimulatorFault.values())
@@ -143,10 +130,7 @@ public final class LinuxBenchmark extends LabCommand {
   }
 
   /** Returns the total CPU time of this JVM's child processes that have exited. */
-  private static long programsNanos() throws IOException {
-    String state = Files.readString(Path.of("/proc/self/stat"), StandardCharsets.ISO_8859_1);
-    String[] fields = state.substring(state.lastIndexOf(')') + 2).split(" ", -1);
-    return TICK_NANOS
-        * (Long.parseLong(fields[CHILDREN_TIME]) + Long.parseLong(fields[CHILDREN_TIME + 1]));
+  private static long programsNanos() {
+    return CpuTime.ofExitedChildren(ProcessHandle.current()).toNanos();
   }
 }

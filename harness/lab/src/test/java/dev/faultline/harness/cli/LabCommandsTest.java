@@ -19,7 +19,7 @@ class LabCommandsTest {
           bench check --help            | 0   | Benchmark the linearizability checker
           bench                         | 254 | server, endurance or generate
           bench server --rounds 0       | 254 | one round are required
-          evidence                      | 254 | soundness, detection or planted
+          evidence                      | 254 | planted or etcd-bugs
           evidence detection no-such    | 254 | unknown deviation
           evidence planted no-such      | 254 | no such bug
           evidence soundness --at-once 0 | 254 | --at-once must be at least 1

@@ -1,0 +1,93 @@
+package dev.faultline.lab;
+
+import dev.faultline.harness.hunt.HuntFile;
+import dev.faultline.harness.hunt.HuntFinding;
+import dev.faultline.harness.hunt.HuntRecord;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A finished hunt that ran as a separate process, with a limit on its CPU time.
+ *
+ * @param cpuTime the CPU time of the hunt and of the programs that it ran
+ * @param foundAfter for each kind of finding, the CPU time at which the hunt first saved it
+ */
+record MeteredHunt(HuntRecord record, Duration cpuTime, Map<String, Duration> foundAfter) {
+
+  private static final long POLL_INTERVAL_MILLIS = 250;
+
+  /**
+   * Runs {@code faultline hunt} with {@code options} on one thread, until it ends or has used
+   * {@code maxCpuTime}. Its results go to {@code directory}, and replace those of an earlier hunt.
+   */
+  static MeteredHunt run(
+      Path directory, Map<String, String> environment, Duration maxCpuTime, List<String> options)
+      throws IOException, InterruptedException {
+    Path saved = directory.resolve("hunt.json");
+    Path regressions = directory.resolve("regressions.txt");
+    Files.deleteIfExists(saved);
+    Files.deleteIfExists(regressions); // Replaying earlier findings would defeat the measurement.
+    List<String> words = new ArrayList<>(List.of("hunt", "--threads=1"));
+    words.add("--regressions=" + regressions);
+    words.addAll(options);
+    Process hunt = start(directory, environment, words);
+    Duration taken = Duration.ZERO;
+    Map<String, Duration> foundAfter = new LinkedHashMap<>();
+    long readMillis = 0;
+    for (boolean hasEnded = false; !hasEnded; ) {
+      hasEnded = hunt.waitFor(POLL_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+      Duration now = CpuTime.ofTree(hunt.toHandle());
+      taken = now.compareTo(taken) > 0 ? now : taken;
+      if (!hasEnded && taken.compareTo(maxCpuTime) >= 0) {
+        hunt.destroy(); // On SIGTERM it saves its results so far.
+        hunt.waitFor();
+      }
+      if (Files.exists(saved) && Files.getLastModifiedTime(saved).toMillis() != readMillis) {
+        readMillis = Files.getLastModifiedTime(saved).toMillis();
+        for (HuntFinding finding : HuntFile.read(directory).record().findings()) {
+          foundAfter.putIfAbsent(finding.kind(), taken);
+        }
+      }
+    }
+    if (!Files.exists(saved)) {
+      throw new IOException(
+          "the hunt did not start: " + Files.readString(output(directory, words)));
+    }
+    return new MeteredHunt(HuntFile.read(directory).record(), taken, foundAfter);
+  }
+
+  /** Returns the findings that are violations, in the order in which they first occurred. */
+  List<HuntFinding> violations() {
+    return record.findings().stream().filter(HuntFinding::broken).toList();
+  }
+
+  /**
+   * Starts a Faultline command through the launcher script. Its runs and a file with its output go
+   * to {@code directory}.
+   */
+  static Process start(Path directory, Map<String, String> environment, List<String> words)
+      throws IOException {
+    List<String> command = new ArrayList<>();
+    command.add(PlantedBug.checkout().resolve("faultline").toString());
+    command.addAll(words);
+    command.add("--out=" + directory);
+    ProcessBuilder launcher = new ProcessBuilder(command);
+    launcher.environment().putAll(environment);
+    return launcher
+        .redirectErrorStream(true)
+        .redirectOutput(output(directory, words).toFile())
+        .start();
+  }
+
+  /** Returns the file to which {@link #start} redirects the output of the command {@code words}. */
+  static Path output(Path directory, List<String> words) {
+    return directory.resolve(words.getFirst() + ".txt");
+  }
+}
