@@ -73,7 +73,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     static Role of(String f) {
       String usual = Synonyms.usual(f);
       return switch (usual) {
-        case "watch" -> WATCH;
+        case "watch", "poll-watches" -> WATCH;
         case "dequeue", "pop" -> DEQUEUE;
         case "drain" -> DRAIN;
         case "assign", "subscribe" -> SUBSCRIBE;

@@ -32,6 +32,9 @@ public record FindingKind(String checker, String violation) {
   private static final List<String> QUOTING_CHECKERS =
       List.of("logs", AssertionsChecker.NAME, CommandsChecker.NAME);
 
+  /** Checkers that add a symptom, after a colon, to kinds that were released without one. */
+  private static final List<String> CHECKERS_WITH_SYMPTOMS = List.of("revisions");
+
   /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
   private static final List<String> NAMED_BY_USERS =
       List.of(AssertionsChecker.NAME, CommandsChecker.NAME, "rules");
@@ -134,7 +137,24 @@ public record FindingKind(String checker, String violation) {
 
   /** Returns the names under which earlier releases stored this kind. */
   public List<String> earlierViolations() {
-    return EarlierKinds.namesOf(checker, violation);
+    return Stream.concat(
+            EarlierKinds.namesOf(checker, violation).stream(),
+            broaderViolations().stream()
+                .flatMap(broader ->
+                    Stream.concat(
+                        Stream.of(broader), EarlierKinds.namesOf(checker, broader).stream())))
+        .toList();
+  }
+
+  /** Returns the kinds under which this one was reported before its symptom was distinguished. */
+  private List<String> broaderViolations() {
+    String[] parts = violation.split(": ", 2);
+    if (checker.equals("revisions") && violation.startsWith("missed-change: deletion")) {
+      return List.of(parts[0], "torn-write"); // The same write may have set other keys.
+    }
+    return parts.length == 2 && CHECKERS_WITH_SYMPTOMS.contains(checker)
+        ? List.of(parts[0])
+        : List.of();
   }
 
   /**

@@ -1,6 +1,13 @@
 package dev.faultline.workloads;
 
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * A user-configurable workload option, with its help text, parser and formatter.
@@ -72,6 +79,47 @@ public record Option<T>(
         unused,
         text -> numberBetween(min, max, text),
         String::valueOf);
+  }
+
+  /**
+   * Returns an option whose value is a comma-separated list of the constants of {@code type},
+   * written in lower case with hyphens.
+   *
+   * @param none the word for the empty list, which is the default
+   */
+  public static <E extends Enum<E>> Option<Set<E>> subset(
+      String name, Class<E> type, String none, String description, String unused) {
+    Map<String, E> words = new LinkedHashMap<>();
+    EnumSet.allOf(type).forEach(constant -> words.put(word(constant), constant));
+    Function<String, Set<E>> reader =
+        text -> {
+          Set<E> chosen = EnumSet.noneOf(type);
+          for (String word : text.equals(none) ? new String[0] : text.split(",", -1)) {
+            E constant = words.get(word.strip());
+            if (constant == null) {
+              throw new IllegalArgumentException(
+                  "'%s' is not valid; use %s, or a comma-separated list of %s"
+                      .formatted(word.strip(), none, String.join(", ", words.keySet())));
+            }
+            chosen.add(constant);
+          }
+          return Collections.unmodifiableSet(chosen);
+        };
+    return new Option<>(
+        name,
+        "LIST",
+        none,
+        description,
+        unused,
+        reader,
+        chosen ->
+            chosen.isEmpty()
+                ? none
+                : chosen.stream().map(Option::word).collect(Collectors.joining(",")));
+  }
+
+  private static String word(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /**

@@ -78,7 +78,16 @@ public final class Recogniser {
 
   /** The functions of a watch workload. */
   private static final List<String> WATCHED =
-      List.of("write", "watch", "read", "local-read", "compact", "register", "renew", "leave");
+      List.of(
+          "write",
+          "watch",
+          "poll-watches",
+          "read",
+          "local-read",
+          "compact",
+          "register",
+          "renew",
+          "leave");
 
   /** The shapes of each function's arguments and results, by canonical function name. */
   private final SortedMap<String, ValueForm.FunctionSignature> shapes = new TreeMap<>();

@@ -3,6 +3,8 @@ package dev.faultline.checkers.revisions;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Witness;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** A violated guarantee. It is thrown to stop checking the operation that revealed it. */
 final class InvariantViolation extends RuntimeException {
@@ -27,6 +29,22 @@ final class InvariantViolation extends RuntimeException {
     this.about = about;
     this.claim = claim;
     this.events = events;
+  }
+
+  /** Returns this violation with {@code symptom}, if there is one, in its kind and its claim. */
+  InvariantViolation showing(@Nullable WatchSymptom symptom) {
+    return symptom == null
+        ? this
+        : new InvariantViolation(kind, claim + symptom.remark(), symptom.mark(about), events);
+  }
+
+  boolean shows(WatchSymptom symptom) {
+    return symptom.marks(about);
+  }
+
+  /** Returns a value that is equal for violations of the same kind and symptom. */
+  Object identity() {
+    return List.of(kind, about.which());
   }
 
   Finding finding(Witness witness) {

@@ -2,6 +2,7 @@ package dev.faultline.checkers.revisions;
 
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,14 +31,7 @@ final class Recorded {
    */
   int malformed = -1;
 
-  /** The first revision that each compaction keeps, by the index of its invocation. */
-  private final Map<Integer, Long> compactions = new HashMap<>();
-
-  /**
-   * Whether the store compacts automatically: a watch was rejected as compacted although no client
-   * requested that compaction.
-   */
-  private boolean forgetsByItself;
+  final Compactions compactions;
 
   /**
    * The highest revision returned to any client so far. {@code floors} holds its value at the
@@ -49,6 +43,7 @@ final class Recorded {
 
   Recorded(History history) {
     this.history = history;
+    this.compactions = new Compactions(history);
     for (int i = 0; i < history.size(); i++) {
       switch (history.type(i)) {
         case INVOKE -> invoked(i);
@@ -60,23 +55,10 @@ final class Recorded {
     }
   }
 
-  /**
-   * Returns whether {@code revision} may have been compacted before {@code event}, at a client's
-   * request or automatically.
-   */
-  boolean mayBeCompacted(long revision, int event) {
-    return forgetsByItself || isCompacted(revision, event);
-  }
-
-  private boolean isCompacted(long revision, int event) {
-    return compactions.entrySet().stream()
-        .anyMatch(each -> each.getKey() < event && each.getValue() >= revision);
-  }
-
   private void invoked(int event) {
     switch (history.f(event)) {
       case "write", LEASED_WRITE -> writes.add(new Write(history, event, highestRevision));
-      case "compact" -> compactions.put(event, number(history.value(event)));
+      case "compact" -> compactions.requested(number(history.value(event)), event);
       case "read" -> floors.put(event, highestRevision);
       default -> {
         // Other operations are handled at their completion.
@@ -106,26 +88,48 @@ final class Recorded {
         yield read.revision();
       }
       case "watch" -> {
-        Json.Obj meta = history.meta(event);
+        long start = number(history.value(invocation));
         Watch watch =
-            new Watch(
-                invocation,
-                event,
-                history.process(event),
-                prefix,
-                number(history.value(invocation)),
-                parts(event),
-                meta != null && Json.of("compacted").equals(meta.members().get("end")));
-        malformed = watch.from() < 0 ? event : malformed;
-        if (malformed != event) {
-          watches.add(watch);
+            watch(
+                event, new WatchSegment(0, prefix, start, 0, 0, 0, history.value(event), 0), false);
+        Json.Obj meta = history.meta(event);
+        if (meta != null && Json.of("compacted").equals(meta.members().get("end"))) {
+          compactions.cancelled(watch, 0);
         }
-        // A watch from the first retained revision is not rejected.
-        forgetsByItself |= watch.refused() && !isCompacted(watch.from() + 1, event);
-        yield watch.parts().isEmpty() ? 0 : watch.through();
+        yield watch.highestRevision();
+      }
+      case RevisionChecker.POLL_WATCHES -> {
+        malformed = history.value(event) instanceof Json.Array ? malformed : event;
+        long highest = 0;
+        for (Json stored : Members.elements(history.value(event))) {
+          WatchSegment segment = WatchSegment.of(stored);
+          Watch watch = watch(event, segment, true);
+          if (segment.compacted() > 0) {
+            compactions.cancelled(watch, segment.compacted());
+          }
+          highest = Math.max(highest, watch.highestRevision());
+        }
+        yield highest;
       }
       default -> 0;
     };
+  }
+
+  /** Returns the watch that received {@code segment}, and adds it unless it is malformed. */
+  private Watch watch(int event, WatchSegment segment, boolean isLongLived) {
+    Watch watch =
+        new Watch(
+            history.counterpart(event),
+            event,
+            history.process(event),
+            segment,
+            parts(segment.events(), event),
+            isLongLived);
+    malformed = segment.start() < 0 ? event : malformed;
+    if (malformed != event) {
+      watches.add(watch);
+    }
+    return watch;
   }
 
   private long revision(int event) {
@@ -134,8 +138,8 @@ final class Recorded {
     return revision;
   }
 
-  private List<Part> parts(int event) {
-    if (!(history.value(event) instanceof Json.Array(List<Json> reported))) {
+  private List<Part> parts(Json events, int event) {
+    if (!(events instanceof Json.Array(List<Json> reported))) {
       malformed = event;
       return List.of();
     }
@@ -176,28 +180,43 @@ final class Recorded {
       Map<String, Json> found) {}
 
   /**
-   * A watch and the responses that it received.
+   * A brief watch, or one segment of a long-lived watch, and the responses that it received.
    *
-   * @param prefix the prefix of the watched keys
-   * @param from the requested start revision
    * @param parts the received changes and progress notifications, in order
-   * @param refused whether the watch was rejected because its revision was compacted
    */
   record Watch(
       int invocation,
       int completion,
       int process,
-      String prefix,
-      long from,
+      WatchSegment segment,
       List<Part> parts,
-      boolean refused) {
+      boolean isLongLived) {
+
+    /** Returns the prefix of the watched keys. */
+    String prefix() {
+      return segment.prefix();
+    }
+
+    /** Returns the first revision that the watch had to deliver. */
+    long from() {
+      return isLongLived ? segment.from() : segment.start();
+    }
+
+    /** Returns the name in a finding, such as {@code client 3's watch}. */
+    String name() {
+      return "client " + process + "'s watch" + (isLongLived ? " " + segment.id() : "");
+    }
+
+    private long highestRevision() {
+      return parts.isEmpty() ? 0 : through();
+    }
 
     /**
      * Returns the highest revision that the watch received, or {@code from - 1} if it received
      * nothing.
      */
     long through() {
-      return parts.stream().mapToLong(Part::revision).max().orElse(from - 1);
+      return parts.stream().mapToLong(Part::revision).max().orElse(from() - 1);
     }
   }
 

@@ -33,7 +33,12 @@ public enum RevisionAnomaly implements Finding.Kind {
   /** The lease of a service instance was gone before its time to live had passed. */
   LOST_LEASE("Lease expired early"),
   /** An instance was still listed after it had deregistered, or long after its last renewal. */
-  LINGERING_INSTANCE("Stale registration");
+  LINGERING_INSTANCE("Stale registration"),
+  /**
+   * A watch received a progress notification for a revision before its start. A client that resumes
+   * from that revision receives events that it did not request.
+   */
+  UNASKED_PROGRESS("Progress notification before the start revision");
 
   private final String title;
 

@@ -9,8 +9,14 @@ import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Witness;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * write {"k1":5,"k3":null}   sets keys to unique values, and deletes keys whose value is null;
  *                            ok with meta {"revision":42}
  * watch 41                   with a prefix as its key; ok [[42,{"k1":5,"k3":null},{"k1":4}],[45,{}]]
+ * poll-watches               ok with a WatchSegment for each long-lived watch that received something:
+ *                            [{"id":1,"prefix":"k","start":9,"lastEvent":41,"events":[[42,{"k1":5}]]}]
  * read                       with a prefix as its key; ok {"k1":5} with meta {"revision":45}
  * local-read                 a read that one node may serve locally, and that may be stale
  * compact 40                 discards the revisions before 40
@@ -32,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class RevisionChecker implements Checker {
 
   public static final String NAME = "revisions";
+
+  /** The function name of an operation that returns {@link WatchSegment}s. */
+  public static final String POLL_WATCHES = "poll-watches";
 
   private static final int SHOWN = 16;
 
@@ -72,7 +83,7 @@ public final class RevisionChecker implements Checker {
     String missing = judge(recorded, violations, startNanos + budget.time().toNanos());
     Witness witness = new Witness(recording.history());
     return new Judgement(
-            violations.stream().limit(SHOWN).map(broken -> broken.finding(witness)).toList(),
+            shown(violations).stream().map(broken -> broken.finding(witness)).toList(),
             "%s and %s agree on one sequence of revisions"
                 .formatted(
                     Counted.of(recorded.watches.size(), "watch", "watches"),
@@ -84,6 +95,22 @@ public final class RevisionChecker implements Checker {
         .with("events", recorded.watches.stream().mapToLong(watch -> watch.parts().size()).sum())
         .with("violations", violations.size())
         .by(NAME, startNanos, violations.size() - 1);
+  }
+
+  /**
+   * Selects the violations to report: the first of each kind, and then the earliest others. Early
+   * progress notifications come last, because a server that has this bug shows it in most runs.
+   */
+  private static List<InvariantViolation> shown(List<InvariantViolation> violations) {
+    List<InvariantViolation> ordered = new ArrayList<>(violations);
+    ordered.sort(Comparator.comparing(each -> each.shows(WatchSymptom.EARLY_PROGRESS)));
+    Set<Object> kinds = new HashSet<>();
+    return Stream.concat(
+            ordered.stream().filter(each -> kinds.add(each.identity())).toList().stream(),
+            ordered.stream())
+        .distinct()
+        .limit(SHOWN)
+        .toList();
   }
 
   /** Adds to {@code violations}. Returns why the check is inconclusive, or null if it is not. */
@@ -117,20 +144,37 @@ public final class RevisionChecker implements Checker {
   private static boolean judge(
       Recorded recorded, KnownChanges known, List<InvariantViolation> violations, long endNanos) {
     WatchChecker watches = new WatchChecker(known, recorded);
+    // After one violation, a watch would fail the later checks for the same reason.
+    Set<Recorded.Watch> refuted = Collections.newSetFromMap(new IdentityHashMap<>());
     boolean inTime =
         judge(recorded.writes, write -> happened(write, known), violations, endNanos)
-            && judge(recorded.watches, WatchChecker::order, violations, endNanos)
+            && judge(recorded.watches, unlessIn(refuted, WatchChecker::order), violations, endNanos)
             // Also infers revisions that the following checks need.
             && judge(recorded.watches, watches::events, violations, endNanos)
-            && judge(recorded.watches, watches::missing, violations, endNanos)
-            && judge(recorded.watches, watches::previous, violations, endNanos)
+            && judge(recorded.watches, unlessIn(refuted, watches::missing), violations, endNanos)
+            && judge(recorded.watches, unlessIn(refuted, watches::previous), violations, endNanos)
             && judge(recorded.reads, new ReadChecker(known)::judge, violations, endNanos);
     if (!inTime) {
       return false;
     }
     Sightings sightings = new Sightings(known, recorded.reads);
     return judge(recorded.reads, sightings::outdated, violations, endNanos)
-        && judge(recorded.watches, sightings::missing, violations, endNanos);
+        && judge(
+            recorded.watches,
+            unlessIn(refuted, watch -> sightings.missing(watch, recorded.compactions)),
+            violations,
+            endNanos);
+  }
+
+  /** Returns a check that skips the watches in {@code refuted}, and adds those that fail it. */
+  private static Consumer<Recorded.Watch> unlessIn(
+      Set<Recorded.Watch> refuted, Consumer<Recorded.Watch> check) {
+    return watch -> {
+      if (refuted.add(watch)) {
+        check.accept(watch);
+        refuted.remove(watch);
+      }
+    };
   }
 
   private static <T> boolean judge(

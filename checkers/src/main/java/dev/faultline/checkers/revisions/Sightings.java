@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks changes that only reads reveal: indeterminate writes that no watch delivered, and missing
@@ -91,7 +92,7 @@ final class Sightings {
   }
 
   /** Checks that {@code watch} delivered every such change whose revision range it covers. */
-  void missing(Watch watch) {
+  void missing(Watch watch, Compactions compactions) {
     long through = watch.through();
     shownBy.forEach((one, read) -> {
       if (one.after() >= watch.from() - 1
@@ -99,22 +100,34 @@ final class Sightings {
           && one.key().startsWith(watch.prefix())
           && watch.parts().stream().noneMatch(part -> shows(part, one, read.revision()))) {
         String claim =
-            "client %d's watch covered revisions %d to %d but has no event to explain that client %d read %s at revision %d"
+            "%s covered revisions %d to %d but has no event to explain that client %d read %s at revision %d"
                 .formatted(
-                    watch.process(),
+                    watch.name(),
                     watch.from(),
                     through,
                     read.process(),
                     ReadChecker.text(one.key(), one.value()),
                     read.revision());
         throw new InvariantViolation(
-            RevisionAnomaly.MISSED_CHANGE,
-            claim,
-            ReadChecker.seen(read, one.key(), one.value()),
-            read.invocation(),
-            watch.invocation());
+                RevisionAnomaly.MISSED_CHANGE,
+                claim,
+                ReadChecker.seen(read, one.key(), one.value()),
+                read.invocation(),
+                watch.invocation())
+            .showing(symptom(watch, one, read, compactions));
       }
     });
+  }
+
+  private static @Nullable WatchSymptom symptom(
+      Watch watch, Sighting missing, Read read, Compactions compactions) {
+    if (watch.parts().stream()
+        .noneMatch(part -> part.revision() >= read.revision() && !part.changes().isEmpty())) {
+      return WatchSymptom.EARLY_PROGRESS;
+    }
+    return missing.value().equals(Json.NULL) && missing.after() < read.revision()
+        ? compactions.ofMissingDeletion(watch, missing.after() + 1, read.revision())
+        : null;
   }
 
   private static boolean shows(Part part, Sighting one, long by) {

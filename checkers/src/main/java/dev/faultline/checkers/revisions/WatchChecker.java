@@ -33,36 +33,71 @@ final class WatchChecker {
 
   /**
    * Checks that {@code watch} delivered revisions in order, once each, and from its start revision.
-   * A progress notification for an earlier revision is redundant but allowed.
+   * A progress notification for an earlier revision is redundant but allowed, unless a long-lived
+   * watch would resume before its start revision because of it.
    */
   static void order(Watch watch) {
+    WatchSegment segment = watch.segment();
     long last = watch.from() - 1;
-    Map<String, Json> lastReported = Map.of();
+    long lastEvent = segment.lastEvent();
+    @Nullable Map<String, Json> lastReported = segment.lastProgress() > lastEvent ? Map.of() : null;
     for (Part part : watch.parts()) {
-      RevisionAnomaly kind = RevisionAnomaly.REPEATED_CHANGE;
-      String how = null;
+      long revision = part.revision();
       if (part.changes().isEmpty()) {
-        if (part.revision() <= last) {
+        if (watch.isLongLived() && revision < segment.start() - 1) {
+          throw new InvariantViolation(
+              RevisionAnomaly.UNASKED_PROGRESS,
+              "%s reported progress up to revision %d, although it started at revision %d"
+                  .formatted(watch.name(), revision, segment.start()),
+              About.NOTHING.withRevisions(revision, segment.start()),
+              watch.invocation());
+        }
+        if (revision <= last) {
           continue;
         }
-      } else if (part.revision() < watch.from()) {
-        kind = RevisionAnomaly.UNASKED_CHANGE;
-        how = ", although the watch started at revision " + watch.from();
-      } else if (part.revision() < last) {
-        kind = RevisionAnomaly.DISORDERED_CHANGE;
-        how = " after revision " + last;
-      } else if (part.revision() == last) {
-        how = again(lastReported, part);
+      } else if (revision < segment.start()) {
+        boolean wasFuture = segment.createdAt() > 0 && segment.start() > segment.createdAt() + 1;
+        String how = ", although the watch started at revision " + segment.start();
+        throw violation(watch, part, RevisionAnomaly.UNASKED_CHANGE, how)
+            .showing(wasFuture ? WatchSymptom.FUTURE_START : null);
+      } else if (revision <= last) {
+        InvariantViolation violation =
+            revision < last
+                ? violation(
+                    watch, part, RevisionAnomaly.DISORDERED_CHANGE, " after revision " + last)
+                : violation(
+                    watch, part, RevisionAnomaly.REPEATED_CHANGE, again(lastReported, part));
+        throw violation.showing(
+            revision > lastEvent
+                ? WatchSymptom.EARLY_PROGRESS
+                : revision < lastEvent && isReplayed(watch, part) ? WatchSymptom.REPLAY : null);
+      } else {
+        lastEvent = revision;
       }
-      if (how != null) {
-        throw violation(watch, part.revision(), part.changes(), new Objection(kind, how), -1);
-      }
-      last = part.revision();
+      last = revision;
       lastReported = part.changes();
     }
   }
 
-  private static String again(Map<String, Json> before, Part part) {
+  /** Returns whether {@code part} belongs to an earlier segment, or occurs twice in this one. */
+  private static boolean isReplayed(Watch watch, Part part) {
+    return part.revision() < watch.from()
+        || watch.parts().stream()
+                .filter(other -> other.revision() == part.revision())
+                .filter(other -> other.changes().equals(part.changes()))
+                .count()
+            > 1;
+  }
+
+  /**
+   * Describes how the revision of {@code part} was delivered again.
+   *
+   * @param before its changes in the preceding response; null if that is in an earlier segment
+   */
+  private static String again(@Nullable Map<String, Json> before, Part part) {
+    if (before == null) {
+      return " again";
+    }
     if (before.isEmpty()) {
       return " after a progress notification for that revision";
     }
@@ -165,14 +200,48 @@ final class WatchChecker {
           Map<String, Json> there = reported.getOrDefault(revision, Map.of());
           changes.forEach((key, change) -> {
             if (change.isEvent() && key.startsWith(watch.prefix()) && !there.containsKey(key)) {
-              throw missed(watch, key, change, there);
+              throw missed(watch, key, change, there, symptom(watch, change, reported));
             }
           });
         });
   }
 
+  /** Classifies the gap in {@code watch} that begins with {@code first}. */
+  private @Nullable WatchSymptom symptom(
+      Watch watch, Change first, Map<Long, Map<String, Json>> reported) {
+    long revision = first.revision();
+    Part next =
+        watch.parts().stream()
+            .filter(part -> part.revision() >= revision)
+            .findFirst()
+            .orElseThrow();
+    if (next.changes().isEmpty()) {
+      return WatchSymptom.EARLY_PROGRESS;
+    }
+    Map<String, Json> delivered = reported.getOrDefault(revision, Map.of());
+    boolean lacksOnlyDeletions =
+        known.between(revision, Math.max(revision, next.revision() - 1)).values().stream()
+            .flatMap(changes -> changes.entrySet().stream())
+            .filter(each -> each.getValue().isEvent() && each.getKey().startsWith(watch.prefix()))
+            .allMatch(each ->
+                each.getValue().revision() == revision
+                    && (delivered.containsKey(each.getKey())
+                        || each.getValue().value().equals(Json.NULL)));
+    WatchSymptom symptom =
+        lacksOnlyDeletions
+            ? recorded.compactions.ofMissingDeletion(watch, revision, revision)
+            : null;
+    return symptom == null && delivered.isEmpty()
+        ? recorded.compactions.ofGap(watch, revision)
+        : symptom;
+  }
+
   private static InvariantViolation missed(
-      Watch watch, String key, Change change, Map<String, Json> there) {
+      Watch watch,
+      String key,
+      Change change,
+      Map<String, Json> there,
+      @Nullable WatchSymptom symptom) {
     String who = "which client " + change.process() + (change.isWrite() ? " made" : " saw");
     boolean wentOn =
         watch.parts().stream()
@@ -185,18 +254,21 @@ final class WatchChecker {
     } else if (wentOn) {
       claim =
           "from revision %d skipped the change to %s at revision %d, %s"
-              .formatted(watch.from(), key, change.revision(), who);
+              .formatted(watch.segment().start(), key, change.revision(), who);
     } else {
       claim =
           "reported progress up to revision %d without the change to %s at revision %d, %s"
               .formatted(watch.through(), key, change.revision(), who);
     }
     return new InvariantViolation(
-        there.isEmpty() ? RevisionAnomaly.MISSED_CHANGE : RevisionAnomaly.TORN_WRITE,
-        "client " + watch.process() + "'s watch " + claim,
-        About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
-        change.invocation(),
-        watch.invocation());
+            there.isEmpty() || symptom != null
+                ? RevisionAnomaly.MISSED_CHANGE
+                : RevisionAnomaly.TORN_WRITE,
+            watch.name() + " " + claim,
+            About.NOTHING.withRevisions(change.revision()).withValue(key, change.value()),
+            change.invocation(),
+            watch.invocation())
+        .showing(symptom);
   }
 
   /** Checks the previous values that {@code watch} reported. */
@@ -222,7 +294,8 @@ final class WatchChecker {
   private void previous(Watch watch, Part part, String key, Json reported, @Nullable Json held) {
     boolean isSilent = reported.equals(Json.NULL);
     if (isSilent
-        && (held == null || recorded.mayBeCompacted(part.revision(), watch.completion()))) {
+        && (held == null
+            || recorded.compactions.mayHaveReached(part.revision(), watch.completion()))) {
       return;
     }
     Change last = known.last(key, part.revision() - 1);
@@ -238,8 +311,8 @@ final class WatchChecker {
     if (!reported.equals(expected) && (held != null || !isLater)) {
       throw new InvariantViolation(
           RevisionAnomaly.WRONG_PREVIOUS_VALUE,
-          "client %d's watch reported that %s was %s before revision %d, but it was %s"
-              .formatted(watch.process(), key, text(reported), part.revision(), text(expected)),
+          "%s reported that %s was %s before revision %d, but it was %s"
+              .formatted(watch.name(), key, text(reported), part.revision(), text(expected)),
           About.NOTHING.withRevisions(part.revision()).withValue(key, reported),
           last == null ? -1 : last.invocation(),
           watch.invocation());
@@ -251,11 +324,16 @@ final class WatchChecker {
   }
 
   private static InvariantViolation violation(
+      Watch watch, Part part, RevisionAnomaly kind, String how) {
+    return violation(watch, part.revision(), part.changes(), new Objection(kind, how), -1);
+  }
+
+  private static InvariantViolation violation(
       Watch watch, long revision, Map<String, Json> changes, Objection objection, int other) {
     return new InvariantViolation(
         objection.kind(),
-        "client %d's watch delivered %s at revision %d%s"
-            .formatted(watch.process(), text(changes), revision, objection.why()),
+        "%s delivered %s at revision %d%s"
+            .formatted(watch.name(), text(changes), revision, objection.why()),
         About.NOTHING.withRevisions(revision).withValues(changes),
         other,
         watch.invocation());

@@ -87,6 +87,9 @@ final class EveryOrder {
     long next = watch.from();
     for (Told one : watch.told()) {
       boolean isBookmark = one.changes().isEmpty();
+      if (isBookmark && watch.isLongLived() && one.revision() < watch.from() - 1) {
+        return false;
+      }
       if (isBookmark && one.revision() < next) {
         continue;
       }
@@ -94,19 +97,26 @@ final class EveryOrder {
         return false;
       }
       long end = isBookmark ? one.revision() + 1 : one.revision();
-      if (!log.subMap(next, true, end, false).isEmpty()) {
+      if (log.subMap(next, true, end, false).values().stream()
+          .anyMatch(skipped -> !watched(watch, skipped).isEmpty())) {
         return false;
       }
       Wrote write = log.get(one.revision());
       if (!isBookmark
           && (write == null
               || write.begin() > watch.done()
-              || !write.changes().equals(one.changes()))) {
+              || !watched(watch, write).equals(one.changes()))) {
         return false;
       }
       next = one.revision() + 1;
     }
     return true;
+  }
+
+  private static Map<String, Json> watched(Watched watch, Wrote write) {
+    Map<String, Json> changes = new TreeMap<>(write.changes());
+    changes.keySet().removeIf(key -> !key.startsWith(watch.prefix()));
+    return changes;
   }
 
   private boolean fits(Found read, NavigableMap<Long, Wrote> log) {

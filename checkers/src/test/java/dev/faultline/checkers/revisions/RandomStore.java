@@ -4,6 +4,7 @@ import dev.faultline.checkers.Script;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -25,7 +26,8 @@ final class RandomStore {
   record Wrote(int begin, int done, EventType end, Map<String, Json> changes, long told) {}
 
   /** What a watch was told: a list of revision and changes. */
-  record Watched(int begin, int done, long from, List<Told> told) {}
+  record Watched(
+      int begin, int done, long from, List<Told> told, String prefix, boolean isLongLived) {}
 
   record Told(long revision, Map<String, Json> changes) {}
 
@@ -48,6 +50,7 @@ final class RandomStore {
 
   private final Script script = new Script().key(null);
   private final List<Map<String, Json>> log = new ArrayList<>();
+  private boolean hasLongLivedWatches;
   private int events;
   private long values;
 
@@ -66,6 +69,14 @@ final class RandomStore {
     return new RandomStore(random, false, true);
   }
 
+  /**
+   * Makes watches long-lived: polled in several segments, on one or all keys, from any revision.
+   */
+  RandomStore withLongLivedWatches() {
+    hasLongLivedWatches = true;
+    return this;
+  }
+
   /** Returns the history of {@code steps} operations, of which up to three overlap. */
   History history(int steps) {
     int process = 0;
@@ -76,7 +87,7 @@ final class RandomStore {
         ends.add(
             switch (random.nextInt(5)) {
               case 0, 1, 2 -> write(process++);
-              case 3 -> watch(process++);
+              case 3 -> hasLongLivedWatches ? longLivedWatch(process++) : watch(process++);
               default -> read(process++);
             });
       }
@@ -163,7 +174,65 @@ final class RandomStore {
         spoil(told);
       }
       script.ok(process, json(told));
-      watches.add(new Watched(begin, events++, from, told));
+      watches.add(new Watched(begin, events++, from, told, "", false));
+    };
+  }
+
+  private Runnable longLivedWatch(int process) {
+    long from = 1L + random.nextInt(log.size() + 3);
+    long createdAt = log.size();
+    String prefix = random.nextBoolean() ? "" : KEYS[random.nextInt(KEYS.length)];
+    int begin = events++;
+    script.invoke(process, RevisionChecker.POLL_WATCHES, "null");
+    return () -> {
+      List<Told> told = new ArrayList<>();
+      boolean ignoresStart = !isEtcd && random.nextInt(10) == 0;
+      for (long revision = ignoresStart ? 1 : from; revision <= log.size(); revision++) {
+        Map<String, Json> changes = new TreeMap<>(log.get((int) revision - 1));
+        changes.keySet().removeIf(key -> !key.startsWith(prefix));
+        if (!changes.isEmpty()) {
+          told.add(new Told(revision, changes));
+        }
+        if (random.nextInt(3) == 0) {
+          told.add(new Told(revision, Map.of()));
+        }
+      }
+      if (!isEtcd && random.nextInt(3) == 0) {
+        spoil(told);
+      }
+      if (told.stream()
+          .flatMap(one -> one.changes().keySet().stream())
+          .anyMatch(key -> !key.startsWith(prefix))) {
+        told.clear();
+      }
+      long lastEvent = 0;
+      long lastProgress = 0;
+      for (int next = 0; ; ) {
+        List<Told> part = told.subList(next, random.nextInt(next, told.size() + 1));
+        next += part.size();
+        long compacted = next == told.size() && random.nextBoolean() ? log.size() : 0;
+        var segment =
+            new WatchSegment(
+                1,
+                prefix,
+                from,
+                createdAt,
+                lastEvent,
+                lastProgress,
+                JsonReader.parse(json(part)),
+                compacted);
+        script.ok(process, JsonWriter.toString(Json.array(segment.json())));
+        if (next == told.size()) {
+          break;
+        }
+        for (Told one : part) {
+          lastProgress = Math.max(lastProgress, one.changes().isEmpty() ? one.revision() : 0);
+          lastEvent = Math.max(lastEvent, one.changes().isEmpty() ? 0 : one.revision());
+        }
+        script.invoke(process, RevisionChecker.POLL_WATCHES, "null");
+        events += 2;
+      }
+      watches.add(new Watched(begin, events++, from, told, prefix, true));
     };
   }
 

@@ -9,6 +9,8 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Small random histories, judged by the checker and by trying every order. */
 class RevisionOracleTest {
@@ -42,7 +44,8 @@ class RevisionOracleTest {
   @Test
   void aStoreWithoutEventsForWhatIsNotThereIsNeverInvalid() {
     for (int seed = 0; seed < HISTORIES; seed++) {
-      History history = RandomStore.likeEtcd(new SplittableRandom(seed)).history(4);
+      RandomStore store = RandomStore.likeEtcd(new SplittableRandom(seed));
+      History history = (seed % 2 == 0 ? store : store.withLongLivedWatches()).history(4);
       CheckResult result = new RevisionChecker().check(history, Budget.standard());
       assertThat(result.verdict().word())
           .as("seed %d: %s", seed, result.summary())
@@ -50,8 +53,21 @@ class RevisionOracleTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void longLivedWatchesAreJudgedInSegmentsAsTheyWouldBeWhole(boolean everyWriteAnswered) {
+    for (int seed = 0; seed < HISTORIES; seed++) {
+      var store = new RandomStore(new SplittableRandom(seed), everyWriteAnswered);
+      judge(seed, store.withLongLivedWatches(), everyWriteAnswered);
+    }
+    assertThat(Math.min(valid, invalid)).isGreaterThan(HISTORIES / 10);
+  }
+
   private void judge(int seed, boolean everyWriteAnswered, boolean complete) {
-    RandomStore store = new RandomStore(new SplittableRandom(seed), everyWriteAnswered);
+    judge(seed, new RandomStore(new SplittableRandom(seed), everyWriteAnswered), complete);
+  }
+
+  private void judge(int seed, RandomStore store, boolean complete) {
     History history = store.history(3);
     CheckResult result = RevisionChecker.whereDeletionsFind().check(history, Budget.standard());
     boolean explained = EveryOrder.explains(store);
@@ -68,6 +84,7 @@ class RevisionOracleTest {
 
   private static boolean tellsAll(RandomStore store) {
     return store.reads.isEmpty()
+        && store.watches.stream().allMatch(watch -> watch.prefix().isEmpty())
         && store.writes.stream()
             .noneMatch(write ->
                 write.end() == EventType.INFO

@@ -17,7 +17,8 @@ import java.util.OptionalLong;
 final class RunFigures {
 
   /** The names of read-only operations. */
-  private static final List<String> READS = List.of("read", "get", "observe", "watch", "poll");
+  private static final List<String> READS =
+      List.of("read", "get", "observe", "watch", "poll-watches", "poll");
 
   private RunFigures() {}
 

@@ -4,6 +4,9 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.revisions.RevisionChecker;
+import dev.faultline.checkers.revisions.WatchSegment;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.story.Story.StoryStep;
 import dev.faultline.harness.story.Story.StoryStep.Weight;
@@ -73,6 +76,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
       case RulesChecker.EXPECT -> "check the rule " + key;
       case "write" ->
           "write " + Subject.text(asked) + (history.key(invocation) == null ? "" : " to " + key);
+      case RevisionChecker.POLL_WATCHES -> "poll its open watches";
       case "watch" -> "watch from revision " + Subject.text(asked);
       default ->
           history.f(invocation)
@@ -94,6 +98,7 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
       case "read", "txn" -> lists.text(history.value(completion));
       case RulesChecker.EXPECT ->
           RulesChecker.describe(history, completion) + roleOfQuery(completion);
+      case RevisionChecker.POLL_WATCHES -> polled(history.value(completion));
       case "watch" -> followed(history.value(completion));
       default -> "done" + (place == null ? "" : ", with " + place + ofLease(Subject.lease(place)));
     };
@@ -109,6 +114,18 @@ record ClientSteps(History history, Subject subject, ShownLists lists) {
 
   private static String ofLease(String lease) {
     return lease.isEmpty() ? "" : " of " + lease;
+  }
+
+  /** Describes what each long-lived watch delivered, and how far it had come before. */
+  private String polled(Json segments) {
+    List<String> watches = new ArrayList<>();
+    for (Json stored : Members.elements(segments)) {
+      WatchSegment segment = WatchSegment.of(stored);
+      watches.add(
+          "watch %d, expecting revision %d: %s"
+              .formatted(segment.id(), segment.from(), followed(segment.events())));
+    }
+    return watches.isEmpty() ? "no changes" : String.join("; ", watches);
   }
 
   /**

@@ -14,6 +14,8 @@ import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.client.StoredOperation.Effect;
 import dev.faultline.workloads.coordination.LockOperation;
+import dev.faultline.workloads.revisions.PaddedChange;
+import dev.faultline.workloads.revisions.PollWatches;
 import dev.faultline.workloads.revisions.RevisionOperation;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
@@ -41,16 +43,27 @@ import java.util.stream.Stream;
  *
  * <p>Values are stored as decimal numbers. Any other value cannot have been written by Faultline,
  * and is recorded in the history as a string so that a checker detects the corruption.
- *
- * @param etcd the transport, which is closed with this client
  */
-public record EtcdClient(EtcdTransport etcd) implements Client {
+public final class EtcdClient implements Client {
 
   private static final String COMMA = ",";
   private static final Pattern COMMAS = Pattern.compile(COMMA);
 
   /** A placeholder for the transaction's own revision, which is not known until it commits. */
   private static final long OWN_REVISION = -1;
+
+  private final EtcdTransport etcd;
+  private final OpenWatches watches;
+
+  /** Creates a client that uses {@code etcd}, and closes it when it is closed itself. */
+  public EtcdClient(EtcdTransport etcd) {
+    this.etcd = etcd;
+    this.watches = new OpenWatches(etcd);
+  }
+
+  public EtcdTransport etcd() {
+    return etcd;
+  }
 
   public static Set<Class<? extends Operation>> supports() {
     return new LinkedHashSet<>(
@@ -62,6 +75,8 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
             StoredOperation.class,
             LockOperation.class,
             RevisionOperation.class,
+            PollWatches.class,
+            PaddedChange.class,
             EtcdOperation.class));
   }
 
@@ -85,6 +100,9 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
               etcd, stored.storedIn(), false, seen -> write(stored.on(seen.texts())));
       case LockOperation lock -> new EtcdLocks(etcd).perform(lock);
       case RevisionOperation change -> new EtcdRevisions(etcd).perform(change);
+      case PaddedChange padded ->
+          new EtcdRevisions(etcd).change(padded.change(), padded.paddingBytes());
+      case PollWatches poll -> watches.poll(poll);
       case EtcdOperation custom -> custom.perform(etcd);
       case Operation.Other other ->
           CompletableFuture.completedFuture(
@@ -95,6 +113,7 @@ public record EtcdClient(EtcdTransport etcd) implements Client {
 
   @Override
   public CompletionStage<Void> close() {
+    watches.close();
     return etcd.close();
   }
 

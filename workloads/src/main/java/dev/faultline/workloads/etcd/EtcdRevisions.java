@@ -33,11 +33,11 @@ import java.util.concurrent.CompletionStage;
  */
 record EtcdRevisions(EtcdTransport etcd) {
 
-  private static final String PADDING = " ".repeat(120);
+  private static final int PADDING_BYTES = 120;
 
   CompletionStage<Outcome> perform(RevisionOperation operation) {
     return switch (operation) {
-      case RevisionOperation.Change change -> change(change);
+      case RevisionOperation.Change change -> change(change, PADDING_BYTES);
       case RevisionOperation.Follow watch -> new EtcdWatch(watch).perform(etcd);
       case RevisionOperation.ReadKeys(List<String> keys, boolean local) ->
           GuardedWrite.Snapshot.read(etcd, keys, local)
@@ -65,8 +65,8 @@ record EtcdRevisions(EtcdTransport etcd) {
     };
   }
 
-  private static ByteSequence number(long number) {
-    return bytes(number + PADDING);
+  private static ByteSequence number(long number, int paddingBytes) {
+    return bytes(number + " ".repeat(paddingBytes));
   }
 
   /**
@@ -83,18 +83,19 @@ record EtcdRevisions(EtcdTransport etcd) {
     return done(new Json.Obj(found), revision);
   }
 
-  private CompletionStage<Outcome> change(RevisionOperation.Change change) {
+  CompletionStage<Outcome> change(RevisionOperation.Change change, int paddingBytes) {
     if (change.deletions().isEmpty() && change.puts().size() == 1) {
       Map.Entry<String, Long> only = change.puts().entrySet().iterator().next();
-      return etcd.call(
-              client -> client.getKVClient().put(bytes(only.getKey()), number(only.getValue())))
+      return etcd.call(client ->
+              client.getKVClient().put(bytes(only.getKey()), number(only.getValue(), paddingBytes)))
           .thenApply(put -> done(change.value(), put.getHeader().getRevision()));
     }
     List<Cmp> unchanged = new ArrayList<>();
     List<Op> changes = new ArrayList<>();
     change
         .puts()
-        .forEach((key, value) -> changes.add(Op.put(bytes(key), number(value), PutOption.DEFAULT)));
+        .forEach((key, value) ->
+            changes.add(Op.put(bytes(key), number(value, paddingBytes), PutOption.DEFAULT)));
     change
         .deletions()
         .forEach((key, seen) -> {
@@ -116,7 +117,8 @@ record EtcdRevisions(EtcdTransport etcd) {
     return etcd.call(client -> client.getLeaseClient().grant(instance.ttlSeconds()))
         .thenCompose(granted -> {
           PutOption held = PutOption.builder().withLeaseId(granted.getID()).build();
-          Op put = Op.put(bytes(instance.instance()), number(instance.number()), held);
+          Op put =
+              Op.put(bytes(instance.instance()), number(instance.number(), PADDING_BYTES), held);
           return etcd.change(List.of(), List.of(put))
               .thenApply(made -> {
                 Json revision = Json.of(made.getHeader().getRevision());

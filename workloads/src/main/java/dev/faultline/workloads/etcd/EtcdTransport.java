@@ -5,6 +5,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.Op;
@@ -41,6 +42,16 @@ public interface EtcdTransport {
             .If(guards.toArray(Cmp[]::new))
             .Then(changes.toArray(Op[]::new))
             .commit());
+  }
+
+  /**
+   * Opens a watch stream that has no deadline, and sends its first request. Does not block. The
+   * stream has its own connection, so that it outlives calls that time out.
+   *
+   * @throws UnsupportedOperationException if this transport has no such streams
+   */
+  default WatchChannel openWatchChannel(WatchRequest first, WatchChannel.Listener listener) {
+    throw new UnsupportedOperationException("this transport has no long-lived watch streams");
   }
 
   /** Reports whether other applications use the cluster, and so may compact it at any time. */

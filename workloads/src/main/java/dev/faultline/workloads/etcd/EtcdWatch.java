@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes one watch operation on etcd: opens the watch and collects responses until an end
@@ -34,7 +35,8 @@ record EtcdWatch(Follow watch) {
         .thenCompose(end -> checkForCompaction(end, session.responses, etcd))
         .thenApply(end ->
             new Outcome.Ok(
-                toJson(session.responses), new Json.Obj(Map.of(Follow.END, Json.of(end.word())))));
+                toJson(session.responses, watch.previous()),
+                new Json.Obj(Map.of(Follow.END, Json.of(end.word())))));
   }
 
   /**
@@ -186,7 +188,8 @@ record EtcdWatch(Follow watch) {
     }
   }
 
-  private Json toJson(List<WatchResponse> responses) {
+  /** Converts responses to the result of a watch, with or without the {@code previous} values. */
+  static Json toJson(List<WatchResponse> responses, boolean previous) {
     List<Json> parts = new ArrayList<>();
     for (WatchResponse response : responses) {
       if (response.getEvents().isEmpty()) {
@@ -200,30 +203,35 @@ record EtcdWatch(Follow watch) {
         KeyValue old = event.getPrevKV();
         String key = text(now.getKey());
         if (now.getModRevision() != revision || changes.containsKey(key)) {
-          add(revision, changes, before, parts);
+          add(revision, changes, previous ? before : null, parts);
           revision = now.getModRevision();
         }
         boolean deleted = event.getEventType() == WatchEvent.EventType.DELETE;
         changes.put(key, deleted ? Json.NULL : EtcdRevisions.json(now));
-        if (old != null && old.getModRevision() != 0) {
+        if (previous && old != null && old.getModRevision() != 0) {
           before.put(key, EtcdRevisions.json(old));
         }
       }
-      add(revision, changes, before, parts);
+      add(revision, changes, previous ? before : null, parts);
     }
     return new Json.Array(parts);
   }
 
-  private void add(
-      long revision, Map<String, Json> changes, Map<String, Json> before, List<Json> parts) {
+  private static void add(
+      long revision,
+      Map<String, Json> changes,
+      @Nullable Map<String, Json> before,
+      List<Json> parts) {
     if (!changes.isEmpty()) {
       Json at = Json.of(revision);
       parts.add(
-          watch.previous()
+          before != null
               ? Json.array(at, new Json.Obj(changes), new Json.Obj(before))
               : Json.array(at, new Json.Obj(changes)));
       changes.clear();
-      before.clear();
+      if (before != null) {
+        before.clear();
+      }
     }
   }
 }

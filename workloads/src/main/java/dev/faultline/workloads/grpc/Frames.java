@@ -5,7 +5,7 @@ import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /** A buffer of outgoing HTTP/2 frames (RFC 9113, section 6). */
 final class Frames {
@@ -29,19 +29,29 @@ final class Frames {
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
-  /**
-   * A SETTINGS frame that disables push and sets the maximum stream window, then a WINDOW_UPDATE
-   * for the connection.
-   */
-  private static final byte[] SETTINGS_AND_WINDOW =
-      HexFormat.of()
-          .parseHex("00000c04000000000000020000000000047fffffff0000040800000000007fff0000");
+  /** The initial size of every flow-control window, until a peer announces another. */
+  static final int DEFAULT_WINDOW_BYTES = (1 << 16) - 1;
+
+  private static final int PUSH_SETTING = 2;
+  private static final int SETTING_BYTES = 6;
 
   private final ByteBuf all = Unpooled.buffer();
 
-  /** Returns the client connection preface, with the initial settings. */
-  static byte[] greeting() {
-    return ByteBufUtil.getBytes(Unpooled.wrappedBuffer(PREFACE, SETTINGS_AND_WINDOW));
+  /**
+   * Returns the client connection preface. It disables push, sets the receive window of each
+   * stream, and extends that of the connection to the maximum.
+   */
+  static byte[] greeting(int streamWindowBytes) {
+    Frames frames = new Frames();
+    frames.all.writeBytes(PREFACE);
+    frames
+        .add(SETTINGS, 0, 0, 2 * SETTING_BYTES)
+        .writeShort(PUSH_SETTING)
+        .writeInt(0)
+        .writeShort(WINDOW_SETTING)
+        .writeInt(streamWindowBytes);
+    frames.addNumber(WINDOW, 0, Integer.MAX_VALUE - DEFAULT_WINDOW_BYTES);
+    return frames.take();
   }
 
   /**
@@ -57,13 +67,15 @@ final class Frames {
   }
 
   /** Adds a request's HEADERS frame, encoded in HPACK (RFC 7541) without the dynamic table. */
-  void addHeaders(int stream, String authority, String method, Duration timeout) {
+  void addHeaders(int stream, String authority, String method, @Nullable Duration timeout) {
     ByteBuf headers = Unpooled.buffer().writeByte(0x83).writeByte(0x86); // POST, http
     text(headers.writeByte(4), "/" + method);
     text(headers.writeByte(1), authority);
     text(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // content-type
     text(text(headers.writeByte(0), "te"), "trailers");
-    text(text(headers.writeByte(0), "grpc-timeout"), timeout.toMillis() + "m");
+    if (timeout != null) {
+      text(text(headers.writeByte(0), "grpc-timeout"), timeout.toMillis() + "m");
+    }
     add(HEADERS, END_OF_HEADERS, stream, headers.readableBytes()).writeBytes(headers);
   }
 

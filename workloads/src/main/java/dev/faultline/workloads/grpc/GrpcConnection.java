@@ -45,14 +45,15 @@ final class GrpcConnection implements ClientLoop.Listener {
 
   private final ClientLoop loop;
   private final String authority;
+  private final int streamWindowBytes;
   private final ClientLoop.Wire wire;
   private final Http2HeadersDecoder decoder = new DefaultHttp2HeadersDecoder(false);
   private final ByteBuf in = Unpooled.buffer();
   private final Frames out = new Frames();
   private final Map<Integer, Call<?>> calls = new LinkedHashMap<>();
   private int lastStream = -1;
-  private long window = (1 << 16) - 1;
-  private int windowOfStreams = (1 << 16) - 1;
+  private long window = DEFAULT_WINDOW_BYTES;
+  private int windowOfStreams = DEFAULT_WINDOW_BYTES;
 
   /** The number of bytes received since the last WINDOW_UPDATE was sent. */
   private int received;
@@ -60,7 +61,13 @@ final class GrpcConnection implements ClientLoop.Listener {
   private boolean isReady;
   private boolean isOver;
 
-  GrpcConnection(ClientLoop loop, InetSocketAddress server) {
+  /**
+   * Starts connecting.
+   *
+   * @param streamWindowBytes how much the server may send on a stream that the client does not read
+   */
+  GrpcConnection(ClientLoop loop, InetSocketAddress server, int streamWindowBytes) {
+    this.streamWindowBytes = streamWindowBytes;
     this.loop = loop;
     this.authority = server.getAddress().getHostAddress() + ":" + server.getPort();
     this.wire = loop.dial(server, this);
@@ -90,15 +97,20 @@ final class GrpcConnection implements ClientLoop.Listener {
     private final ByteBuf response = Unpooled.buffer();
     private long room = windowOfStreams;
     private boolean hasAllRequests;
+    private boolean isReading = true;
+
+    /** The number of bytes received since this stream's last WINDOW_UPDATE was sent. */
+    private int unacknowledged;
 
     /**
      * Starts a call.
      *
+     * @param timeout null if the call has no deadline
      * @param end called once when the call ends, with null on success
      */
     Call(
         MethodDescriptor<?, A> method,
-        Duration timeout,
+        @Nullable Duration timeout,
         Consumer<A> responses,
         Consumer<@Nullable CallFailure> end) {
       this.parser = parser(method);
@@ -107,12 +119,18 @@ final class GrpcConnection implements ClientLoop.Listener {
       this.responses = responses;
       this.end = end;
       this.noDeadline =
-          loop.after(timeout, () -> cancel("DEADLINE_EXCEEDED", "no response before the deadline"));
+          timeout == null
+              ? () -> {}
+              : loop.after(
+                  timeout, () -> cancel("DEADLINE_EXCEEDED", "no response before the deadline"));
       calls.put(stream, this);
       out.addHeaders(stream, authority, method.getFullMethodName(), timeout);
     }
 
     void request(Message request, boolean isLast) {
+      if (!calls.containsKey(stream)) {
+        return;
+      }
       byte[] message = request.toByteArray();
       requests.writeByte(0).writeInt(message.length).writeBytes(message); // 0: not compressed.
       hasAllRequests = isLast;
@@ -132,8 +150,24 @@ final class GrpcConnection implements ClientLoop.Listener {
       }
     }
 
+    /** Stops or resumes extending the stream's flow-control window. */
+    void setReading(boolean reading) {
+      isReading = reading;
+      extendWindow();
+    }
+
+    private void extendWindow() {
+      if (isReading && unacknowledged > streamWindowBytes / 2 && calls.containsKey(stream)) {
+        out.addNumber(WINDOW, stream, unacknowledged);
+        unacknowledged = 0;
+        flush();
+      }
+    }
+
     /** Handles the payload of a DATA frame, which may end in the middle of a message. */
     private void hear(ByteBuf part) throws InvalidProtocolBufferException {
+      unacknowledged += part.readableBytes();
+      extendWindow();
       response.writeBytes(part);
       while (response.readableBytes() >= MESSAGE_HEAD_BYTES) {
         int length = response.getInt(response.readerIndex() + 1);
@@ -188,7 +222,7 @@ final class GrpcConnection implements ClientLoop.Listener {
 
   @Override
   public void connected() {
-    wire.send(Frames.greeting());
+    wire.send(Frames.greeting(streamWindowBytes));
   }
 
   @Override

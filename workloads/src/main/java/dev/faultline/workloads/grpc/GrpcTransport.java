@@ -2,12 +2,17 @@ package dev.faultline.workloads.grpc;
 
 import com.google.protobuf.Message;
 import dev.faultline.workloads.etcd.CallFailure;
+import dev.faultline.workloads.etcd.ChannelWatches;
 import dev.faultline.workloads.etcd.EtcdTransport;
 import dev.faultline.workloads.etcd.MessageClient;
+import dev.faultline.workloads.etcd.WatchChannel;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
 import io.etcd.jetcd.api.lock.LockGrpc;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
@@ -54,8 +59,13 @@ public final class GrpcTransport implements EtcdTransport {
   private final ClientLoop loop;
   private final InetSocketAddress node;
   private final Duration timeout;
-  private final Client client = new MessageClient(this::ask, new GrpcWatches(this));
+  private final Client client =
+      new MessageClient(this::ask, new ChannelWatches(this::openBriefWatch));
   private @Nullable GrpcConnection connection;
+
+  /** The connection of long-lived watch streams, whose small windows a slow reader soon fills. */
+  private @Nullable GrpcConnection watchConnection;
+
   private boolean isClosed;
 
   /**
@@ -92,60 +102,117 @@ public final class GrpcTransport implements EtcdTransport {
       MethodDescriptor<?, A> method, Message request, Duration timeout) {
     CompletableFuture<A> answer = new CompletableFuture<>();
     AtomicReference<@Nullable A> response = new AtomicReference<>();
-    begin(
-        method,
-        timeout,
-        response::set,
-        failure -> {
-          A heard = response.get();
-          if (failure == null && heard != null) {
-            answer.complete(heard);
-          } else {
-            answer.completeExceptionally(
-                failure != null
-                    ? failure
-                    : new CallFailure("INTERNAL", "the call ended without a response", true));
-          }
-        },
-        call -> call.request(request, /* isLast= */ true));
+    var call =
+        begin(
+            method,
+            timeout,
+            response::set,
+            failure -> {
+              A heard = response.get();
+              if (failure == null && heard != null) {
+                answer.complete(heard);
+              } else {
+                answer.completeExceptionally(
+                    failure != null
+                        ? failure
+                        : new CallFailure("INTERNAL", "the call ended without a response", true));
+              }
+            });
+    if (call != null) {
+      call.request(request, /* isLast= */ true);
+    }
     return answer;
   }
 
-  /** Starts a bidirectional streaming call. */
-  <A> void watch(
-      MethodDescriptor<?, A> method,
-      Consumer<A> responses,
-      Consumer<@Nullable CallFailure> end,
-      Consumer<GrpcConnection.Call<A>> begun) {
-    begin(method, timeout, responses, end, begun);
+  @Override
+  public WatchChannel openWatchChannel(WatchRequest first, WatchChannel.Listener listener) {
+    return openWatch(first, listener, null);
   }
 
-  private <A> void begin(
+  private WatchChannel openBriefWatch(WatchRequest first, WatchChannel.Listener listener) {
+    return openWatch(first, listener, timeout);
+  }
+
+  private WatchChannel openWatch(
+      WatchRequest first, WatchChannel.Listener listener, @Nullable Duration lifetime) {
+    WatchChannel channel =
+        new WatchCall(
+            begin(
+                WatchGrpc.getWatchMethod(),
+                lifetime,
+                listener::received,
+                failure ->
+                    listener.ended(failure == null ? WatchChannel.closedByServer() : failure)));
+    channel.send(first);
+    return channel;
+  }
+
+  /** A watch stream. {@code call} is null if the transport was already closed. */
+  private record WatchCall(GrpcConnection.@Nullable Call<WatchResponse> call)
+      implements WatchChannel {
+
+    @Override
+    public void send(WatchRequest request) {
+      if (call != null) {
+        call.request(request, /* isLast= */ false);
+      }
+    }
+
+    @Override
+    public void setReading(boolean reading) {
+      if (call != null) {
+        call.setReading(reading);
+      }
+    }
+
+    @Override
+    public void close() {
+      if (call != null) {
+        call.cancel("CANCELLED", "the watcher was closed");
+      }
+    }
+  }
+
+  /**
+   * Starts a call. If this transport is closed, ends it at once and returns null.
+   *
+   * @param timeout null for a long-lived watch stream
+   */
+  private <A> GrpcConnection.@Nullable Call<A> begin(
       MethodDescriptor<?, A> method,
-      Duration timeout,
+      @Nullable Duration timeout,
       Consumer<A> responses,
-      Consumer<@Nullable CallFailure> end,
-      Consumer<GrpcConnection.Call<A>> begun) {
+      Consumer<@Nullable CallFailure> end) {
     if (isClosed) {
       end.accept(new CallFailure("CANCELLED", "the client is closed", false));
-      return;
+      return null;
     }
+    GrpcConnection used = timeout == null ? watchConnection() : connection();
+    return used
+    .new Call<>(
+        method,
+        timeout,
+        responses,
+        failure -> {
+          if (failure != null && failure.requiresReconnect()) {
+            used.close("UNAVAILABLE", "the connection was closed after a failed call");
+          }
+          end.accept(failure);
+        });
+  }
+
+  private GrpcConnection connection() {
     if (connection == null || connection.isOver()) {
-      connection = new GrpcConnection(loop, node);
+      connection = new GrpcConnection(loop, node, Integer.MAX_VALUE);
     }
-    GrpcConnection used = connection;
-    begun.accept(
-        used
-        .new Call<>(
-            method,
-            timeout,
-            responses,
-            failure -> {
-              if (failure != null && failure.requiresReconnect()) {
-                used.close("UNAVAILABLE", "the connection was closed after a failed call");
-              }
-              end.accept(failure);
-            }));
+    return connection;
+  }
+
+  private GrpcConnection watchConnection() {
+    if (watchConnection == null || watchConnection.isOver()) {
+      watchConnection = new GrpcConnection(loop, node, Frames.DEFAULT_WINDOW_BYTES);
+    }
+    return watchConnection;
   }
 
   @Override
@@ -159,6 +226,9 @@ public final class GrpcTransport implements EtcdTransport {
     isClosed = true;
     if (connection != null) {
       connection.close("CANCELLED", "the client was closed");
+    }
+    if (watchConnection != null) {
+      watchConnection.close("CANCELLED", "the client was closed");
     }
     return CompletableFuture.completedFuture(null);
   }

@@ -1,6 +1,7 @@
 package dev.faultline.workloads.jetcd;
 
 import com.google.common.util.concurrent.MoreExecutors;
+import com.google.protobuf.ByteString;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
@@ -10,7 +11,10 @@ import dev.faultline.workloads.etcd.ErrorTable;
 import dev.faultline.workloads.etcd.EtcdClient;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.ClientBuilder;
+import io.grpc.netty.NettyChannelBuilder;
+import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
+import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ClientAuth;
@@ -154,9 +158,37 @@ public final class JetcdClientFactory implements ClientFactory {
             new Punctual(
                 new EtcdClient(
                     new JetcdTransport(
-                        () -> connect(address), connection, this::call, deadline, scope != null)),
+                        () -> connect(address),
+                        connection,
+                        this::call,
+                        deadline,
+                        scope != null,
+                        watchChannels(address))),
                 timer,
                 deadline.plus(GRACE)));
+  }
+
+  private NettyWatchChannels watchChannels(InetSocketAddress address) {
+    return new NettyWatchChannels(
+        () -> {
+          NettyChannelBuilder builder =
+              NettyChannelBuilder.forAddress(address)
+                  .eventLoopGroup(loop)
+                  .channelType(NioSocketChannel.class)
+                  .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectMillis());
+          if (scope != null) {
+            builder.intercept(new ScopeInterceptor(scope));
+          }
+          return tls == null
+              ? builder.usePlaintext()
+              : builder.sslContext(tls).overrideAuthority(authority(address));
+        },
+        loop,
+        scope == null ? ByteString.EMPTY : scope.prefix());
+  }
+
+  private long connectMillis() {
+    return Math.min(deadline.toMillis() + 1, Integer.MAX_VALUE);
   }
 
   /**
@@ -229,7 +261,6 @@ public final class JetcdClientFactory implements ClientFactory {
   }
 
   private ClientBuilder builder(InetSocketAddress address) {
-    long connectMillis = Math.min(deadline.toMillis() + 1, Integer.MAX_VALUE);
     ClientBuilder builder = io.etcd.jetcd.Client.builder();
     if (tls != null) {
       builder.sslContext(tls).authority(authority(address)); // The certificate must name this host.
@@ -247,7 +278,7 @@ public final class JetcdClientFactory implements ClientFactory {
         .retryMaxAttempts(0) // The package documentation explains this and the following settings.
         .waitForReady(false)
         .loadBalancerPolicy("pick_first")
-        .connectTimeout(Duration.ofMillis(connectMillis))
+        .connectTimeout(Duration.ofMillis(connectMillis()))
         .keepaliveTime(null)
         .keepaliveTimeout(null)
         .keepaliveWithoutCalls(false);

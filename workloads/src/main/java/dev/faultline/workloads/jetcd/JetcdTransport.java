@@ -2,8 +2,10 @@ package dev.faultline.workloads.jetcd;
 
 import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.EtcdTransport;
+import dev.faultline.workloads.etcd.WatchChannel;
 import dev.faultline.workloads.jetcd.OneAttemptInterceptor.Attempt;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.WatchRequest;
 import io.grpc.Deadline;
 import io.grpc.Status;
 import java.time.Duration;
@@ -24,6 +26,7 @@ final class JetcdTransport implements EtcdTransport {
   private final Executor caller;
   private final Duration deadline;
   private final boolean shared;
+  private final NettyWatchChannels watchChannels;
   private CompletableFuture<Client> connection;
   private boolean inDoubt;
   private boolean closed;
@@ -43,7 +46,9 @@ final class JetcdTransport implements EtcdTransport {
       Client connection,
       Executor caller,
       Duration deadline,
-      boolean shared) {
+      boolean shared,
+      NettyWatchChannels watchChannels) {
+    this.watchChannels = watchChannels;
     this.connector = connector;
     this.connection = CompletableFuture.completedFuture(connection);
     this.caller = caller;
@@ -72,7 +77,13 @@ final class JetcdTransport implements EtcdTransport {
   }
 
   @Override
+  public WatchChannel openWatchChannel(WatchRequest first, WatchChannel.Listener listener) {
+    return watchChannels.open(first, listener);
+  }
+
+  @Override
   public synchronized CompletionStage<Void> close() {
+    watchChannels.close();
     closed = true;
     return connection.thenAccept(Client::close);
   }
@@ -104,7 +115,7 @@ final class JetcdTransport implements EtcdTransport {
         : new CallFailure(end.getCode().name(), describe(end), attempt.sent());
   }
 
-  private static String describe(Status status) {
+  static String describe(Status status) {
     String description = status.getDescription();
     Throwable cause = status.getCause();
     if (cause == null) {

@@ -1,20 +1,21 @@
 package dev.faultline.workloads.revisions;
 
+import dev.faultline.checkers.revisions.RevisionChecker;
 import dev.faultline.workloads.Option;
+import dev.faultline.workloads.StandardWorkload;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.Operation;
-import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
-import dev.faultline.workloads.generator.OperationEvent;
 import dev.faultline.workloads.generator.Supply;
 import dev.faultline.workloads.revisions.RevisionOperation.Change;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
@@ -24,13 +25,20 @@ import java.util.random.RandomGenerator;
  */
 public final class WatchWorkload {
 
+  private static final String PREFIX = "w";
+
   /** The factory of the {@code watch} workload. */
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "watch",
           "Write keys and watch them. Checks that watchers receive every change exactly once, atomically and in order.",
-          List.of(Option.KEYS, WatchedWorkload.BOOKMARKS),
-          chosen -> of(chosen.of(Option.KEYS), chosen.of(WatchedWorkload.BOOKMARKS)));
+          List.of(Option.KEYS, WatchedWorkload.BOOKMARKS, WatchStyle.OPTION, WatchTraffic.OPTION),
+          chosen ->
+              of(
+                  chosen.of(Option.KEYS),
+                  chosen.of(WatchedWorkload.BOOKMARKS),
+                  chosen.of(WatchStyle.OPTION),
+                  chosen.of(WatchTraffic.OPTION)));
 
   /**
    * The factory of the {@code configuration} workload, in which settings are updated together, and
@@ -54,81 +62,57 @@ public final class WatchWorkload {
 
   private WatchWorkload() {}
 
-  static Workload of(int number, boolean bookmarks) {
-    List<String> keys = WatchedWorkload.numbered("w", number);
-    return watched("w", keys, bookmarks, Writers.of(keys))
-        .named("watch", false, "write", "watch", "read", "compact");
+  static Workload of(
+      int number, boolean bookmarks, Set<WatchStyle> styles, Set<WatchTraffic> traffic) {
+    if (traffic.contains(WatchTraffic.FREQUENT_COMPACTION)
+        && traffic.contains(WatchTraffic.NO_COMPACTION)) {
+      throw new IllegalArgumentException(
+          "--watch-traffic has both frequent-compaction and no-compaction; remove one of them");
+    }
+    List<String> keys = WatchedWorkload.numbered(PREFIX, number);
+    RevisionOperation read =
+        traffic.contains(WatchTraffic.FRESH_KEYS)
+            ? new RevisionOperation.ListKeys(PREFIX)
+            : new RevisionOperation.ReadKeys(keys, false);
+    Writers writers = Writers.of(keys, traffic, read);
+    StandardWorkload brief =
+        new WatchedWorkload(PREFIX, read, bookmarks, writers)
+            .named("watch", false, "write", "watch", "read", "compact");
+    Set<Class<? extends Operation>> needs = new LinkedHashSet<>(brief.needs());
+    List<String> functions = new ArrayList<>(brief.functions());
+    if (traffic.contains(WatchTraffic.FRESH_KEYS)) {
+      needs.add(RevisionOperation.ListKeys.class);
+    }
+    if (traffic.contains(WatchTraffic.VARIED_SIZES)) {
+      needs.add(PaddedChange.class);
+    }
+    if (!styles.isEmpty()) {
+      needs.add(PollWatches.class);
+      functions.add(RevisionChecker.POLL_WATCHES);
+    }
+    return new StandardWorkload(
+        brief.name(),
+        needs,
+        functions,
+        brief.model(),
+        brief.trustsClocks(),
+        styles.isEmpty()
+            ? brief.main()
+            : (nodes, concurrency) ->
+                new StreamingClients(
+                    WatchedWorkload.watcherThreads(concurrency),
+                    styles,
+                    PREFIX,
+                    bookmarks,
+                    new TreeMap<>(),
+                    writers),
+        brief.last());
   }
 
   private static WatchedWorkload watched(
       String prefix, List<String> keys, boolean bookmarks, Generator changes) {
     return new WatchedWorkload(
         prefix, new RevisionOperation.ReadKeys(keys, false), bookmarks, changes);
-  }
-
-  /**
-   * Generates changes to a few keys forever, on any free thread: mostly single puts, some multi-key
-   * puts, some deletions, and occasional compactions that keep the latest revisions.
-   *
-   * @param nextValue the next value to write, which is unique to each write
-   * @param present the mod revision of each key that is believed to exist
-   */
-  record Writers(List<String> keys, long nextValue, SortedMap<String, Long> present, long latest)
-      implements Supply {
-
-    private static final int ONE_IN = 10;
-    private static final int DELETIONS = 2;
-    private static final int TOGETHER = 3;
-    private static final int COMPACTIONS_ONE_IN = 50;
-
-    static Writers of(List<String> keys) {
-      return new Writers(List.copyOf(keys), 1, new TreeMap<>(), WatchedWorkload.NONE);
-    }
-
-    @Override
-    public Draw draw(Context context, int thread) {
-      RandomGenerator random = context.random();
-      if (latest > WatchedWorkload.KEPT && random.nextInt(COMPACTIONS_ONE_IN) == 0) {
-        return draw(new RevisionOperation.Compact(latest - WatchedWorkload.KEPT), nextValue);
-      }
-      int kind = random.nextInt(ONE_IN);
-      if (kind < DELETIONS && !present.isEmpty()) {
-        String key = List.copyOf(present.keySet()).get(random.nextInt(present.size()));
-        Map<String, Long> beside = new LinkedHashMap<>();
-        if (random.nextBoolean()) {
-          beside.put(keys.get(random.nextInt(keys.size())), nextValue);
-          beside.remove(key);
-        }
-        return draw(new Change(beside, Map.of(key, present.get(key))), nextValue + 1);
-      }
-      int count = kind < DELETIONS + TOGETHER ? 2 + random.nextInt(keys.size()) : 1;
-      Map<String, Long> puts = new LinkedHashMap<>();
-      List<String> left = new ArrayList<>(keys);
-      while (puts.size() < count && !left.isEmpty()) {
-        puts.put(left.remove(random.nextInt(left.size())), nextValue);
-      }
-      return draw(new Change(puts, Map.of()), nextValue + 1);
-    }
-
-    private Draw draw(Operation operation, long next) {
-      return new Draw(operation, new Writers(keys, next, present, latest));
-    }
-
-    /** Tracks which keys exist, so that they can be chosen for deletion. */
-    @Override
-    public Generator after(OperationEvent.Completed completed) {
-      if (!(completed.operation() instanceof Change change)) {
-        return this;
-      }
-      Outcome outcome = completed.outcome();
-      SortedMap<String, Long> now = new TreeMap<>(present);
-      long revision = RevisionOperation.revision(outcome);
-      change.deletions().forEach((key, seen) -> now.remove(key, seen));
-      if (outcome instanceof Outcome.Ok) {
-        change.puts().keySet().forEach(key -> now.merge(key, revision, Math::max));
-      }
-      return new Writers(keys, nextValue, now, Math.max(latest, revision));
-    }
   }
 
   /**

@@ -81,13 +81,19 @@ record WatchedWorkload(
                 LastLook.LIMIT));
   }
 
-  private Generator mainPhase(int concurrency) {
+  /** Returns how many of the client threads watch. */
+  static int watcherThreads(int concurrency) {
     if (concurrency < 2) {
       throw new IllegalArgumentException(
           "this workload needs a writer and a watcher; use --concurrency 2 or more");
     }
+    return concurrency / 2;
+  }
+
+  private Generator mainPhase(int concurrency) {
     return Generators.reserve(
-            concurrency / 2, new WatcherGenerator(prefix, look, bookmarks, new TreeMap<>()))
+            watcherThreads(concurrency),
+            new WatcherGenerator(prefix, look, bookmarks, new TreeMap<>()))
         .rest(changes);
   }
 

@@ -6,10 +6,13 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.revisions.WatchSegment;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.revisions.PollWatches;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
@@ -32,6 +35,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,6 +89,31 @@ abstract class ClientContract {
                         "version", Json.of(3)))));
     assertThat(server.received())
         .containsExactly(RangeRequest.newBuilder().setKey(bytes("k7")).build());
+  }
+
+  @Test
+  void aWatcherThatDoesNotReadBlocksTheServerAndLosesNothing() {
+    ScriptedServer server = server();
+    Client client = client(server.address(), LONG);
+    AtomicLong next = new AtomicLong(1);
+    Function<Boolean, Long> poll =
+        reading -> {
+          var watch = new PollWatches.Watch(1, "w", 1, false);
+          var outcome =
+              invoke(client, new PollWatches(List.of(watch), true, reading, false, SHORT));
+          for (Json stored : Members.elements(((Outcome.Ok) outcome).value())) {
+            WatchSegment segment = WatchSegment.of(stored);
+            assertThat(segment.from()).isEqualTo(next.get());
+            next.addAndGet(Members.elements(segment.events()).size());
+          }
+          return next.get() - 1;
+        };
+
+    await().atMost(LONG).until(() -> poll.apply(false) >= 0 && server.eventsSent() > 50);
+    assertThat(poll.apply(false)).isLessThan(70);
+    assertThat(server.eventsSent()).as("a 64 KB window and gRPC's buffer").isLessThan(150);
+
+    await().atMost(LONG).until(() -> poll.apply(true) == ScriptedServer.WATCH_EVENTS);
   }
 
   @Test

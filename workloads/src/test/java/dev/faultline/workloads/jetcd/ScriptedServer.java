@@ -1,6 +1,9 @@
 package dev.faultline.workloads.jetcd;
 
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
 import io.etcd.jetcd.api.LeaseKeepAliveResponse;
@@ -11,8 +14,14 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Attributes;
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
@@ -40,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class ScriptedServer implements AutoCloseable {
 
   static final long REVISION = 41;
+  static final int WATCH_EVENTS = 600;
 
   private final List<Object> received = new CopyOnWriteArrayList<>();
   private final Connections connections = new Connections();
@@ -48,6 +58,7 @@ final class ScriptedServer implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(
           1, new DefaultThreadFactory("scripted-server", true), NioIoHandler.newFactory());
   private final Server server;
+  private final AtomicInteger eventsSent = new AtomicInteger();
   private volatile boolean silent;
   private volatile @Nullable Status refusal;
   private volatile TxnResponse txn = TxnResponse.getDefaultInstance();
@@ -69,6 +80,7 @@ final class ScriptedServer implements AutoCloseable {
               .addTransportFilter(connections)
               .addService(new Kv())
               .addService(new Lease())
+              .addService(watchService())
               .build()
               .start();
     } catch (IOException e) {
@@ -93,6 +105,50 @@ final class ScriptedServer implements AutoCloseable {
   /** Returns how many connections there are. */
   int connectionsOpen() {
     return connections.open.get();
+  }
+
+  /** Returns how many watch events have been handed to gRPC. */
+  int eventsSent() {
+    return eventsSent.get();
+  }
+
+  /** Sends {@link #WATCH_EVENTS} events of 1 KB to a watch, as fast as flow control allows. */
+  private ServerServiceDefinition watchService() {
+    return ServerServiceDefinition.builder(WatchGrpc.SERVICE_NAME)
+        .addMethod(
+            WatchGrpc.getWatchMethod(),
+            (call, headers) ->
+                new ServerCall.Listener<WatchRequest>() {
+                  private boolean isCreated;
+
+                  {
+                    call.request(1);
+                  }
+
+                  @Override
+                  public void onMessage(WatchRequest create) {
+                    call.sendHeaders(new Metadata());
+                    call.sendMessage(WatchResponse.newBuilder().setCreated(true).build());
+                    isCreated = true;
+                    onReady();
+                  }
+
+                  @Override
+                  public void onReady() {
+                    while (isCreated && call.isReady() && eventsSent.get() < WATCH_EVENTS) {
+                      KeyValue.Builder put =
+                          KeyValue.newBuilder()
+                              .setKey(ByteString.copyFromUtf8("w"))
+                              .setValue(ByteString.copyFromUtf8("1" + " ".repeat(1_000)))
+                              .setModRevision(eventsSent.incrementAndGet());
+                      call.sendMessage(
+                          WatchResponse.newBuilder()
+                              .addEvents(Event.newBuilder().setKv(put))
+                              .build());
+                    }
+                  }
+                })
+        .build();
   }
 
   ScriptedServer neverAnswers() {

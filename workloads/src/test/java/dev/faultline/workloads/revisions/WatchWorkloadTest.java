@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.revisions.WatchSegment;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.etcd.CallFailure;
@@ -40,6 +41,8 @@ class WatchWorkloadTest {
     Outcome outcome =
         switch (invocation.operation()) {
           case Change change -> new Outcome.Ok(change.value(), meta(++revision));
+          case PaddedChange change -> new Outcome.Ok(change.value(), meta(++revision));
+          case PollWatches poll -> new Outcome.Ok(oneEventEach(poll), null);
           case Follow watch ->
               new Outcome.Ok(
                   Json.array(Json.array(Json.of(watch.from()), new Json.Obj(Map.of()))), null);
@@ -50,10 +53,29 @@ class WatchWorkloadTest {
     return new Answer(MILLI, outcome);
   }
 
+  private Json oneEventEach(PollWatches poll) {
+    return new Json.Array(
+        poll.watches().stream()
+            .filter(watch -> poll.reading() && watch.from() <= revision)
+            .map(watch -> {
+              Json events = Json.array(Json.array(Json.of(watch.from()), new Json.Obj(Map.of())));
+              return new WatchSegment(watch.id(), "w", watch.from(), 1, 0, 0, events, 0).json();
+            })
+            .toList());
+  }
+
   private List<Performed> perform() {
+    return perform("brief", "standard");
+  }
+
+  private List<Performed> perform(String styles, String traffic) {
     return new GeneratorSimulation(THREADS, new SplittableRandom(1), this::answer)
         .run(
-            WatchWorkload.of(3, true)
+            WatchWorkload.of(
+                    3,
+                    true,
+                    WatchStyle.OPTION.reader().apply(styles),
+                    WatchTraffic.OPTION.reader().apply(traffic))
                 .mainPhase(List.of("n1", "n2"), THREADS)
                 .stagger(1_000)
                 .limit(8_000));
@@ -114,7 +136,9 @@ class WatchWorkloadTest {
     revision = 4_000;
     List<Performed> performed =
         new GeneratorSimulation(THREADS, new SplittableRandom(1), this::answer)
-            .run(WatchWorkload.of(3, true).finalPhase(List.of("n1", "n2"), List.of()));
+            .run(
+                WatchWorkload.of(3, true, Set.of(), Set.of())
+                    .finalPhase(List.of("n1", "n2"), List.of()));
     assertThat(performed)
         .extracting(each -> each.operation().f())
         .containsExactlyInAnyOrder("read", "read", "watch", "watch");
@@ -124,9 +148,78 @@ class WatchWorkloadTest {
         .allMatch(watch -> ((Follow) watch).from() == 4_000 - WatchedWorkload.KEPT);
   }
 
+  private static <T> List<T> operations(List<Performed> performed, Class<T> type) {
+    return performed.stream()
+        .map(Performed::operation)
+        .filter(type::isInstance)
+        .map(type::cast)
+        .toList();
+  }
+
+  @Test
+  void aLongLivedWatchKeepsItsIdAndResumesAfterItsLastEvent() {
+    List<Performed> ofFirstThread =
+        perform("long-lived", "no-compaction").stream()
+            .filter(each -> each.invocation().thread() == 0)
+            .toList();
+    List<PollWatches> polls = operations(ofFirstThread, PollWatches.class);
+    assertThat(polls).hasSizeGreaterThan(100).allMatch(PollWatches::reading);
+    assertThat(polls.stream().flatMap(poll -> poll.watches().stream()).map(PollWatches.Watch::id))
+        .containsOnly(1L);
+    assertThat(polls.getLast().watches().getFirst().from())
+        .isGreaterThan(polls.getFirst().watches().getFirst().from() + polls.size() / 2);
+  }
+
+  @Test
+  void watchesStartAtCompactionsAndInTheFutureAndSometimesStall() {
+    List<Performed> performed = perform("slow,shared,past,future", "deletes,frequent-compaction");
+    List<PollWatches> polls = operations(performed, PollWatches.class);
+    List<Long> starts =
+        polls.stream()
+            .flatMap(poll -> poll.watches().stream())
+            .map(PollWatches.Watch::from)
+            .distinct()
+            .toList();
+    assertThat(operations(performed, RevisionOperation.Compact.class))
+        .filteredOn(compaction -> starts.contains(compaction.revision()))
+        .hasSizeGreaterThan(5);
+    assertThat(starts).anyMatch(start -> start > revision);
+    assertThat(polls)
+        .allMatch(PollWatches::shared)
+        .extracting(PollWatches::reading)
+        .contains(true, false);
+  }
+
+  @Test
+  void freshKeysAreCreatedOnceAndMostAreDeleted() {
+    List<Performed> performed = perform("brief", "fresh-keys,varied-sizes,no-compaction");
+    List<PaddedChange> changes = operations(performed, PaddedChange.class);
+    List<String> created =
+        changes.stream().flatMap(each -> each.change().puts().keySet().stream()).toList();
+    assertThat(created).doesNotHaveDuplicates();
+    assertThat(changes.stream().flatMap(each -> each.change().deletions().keySet().stream()))
+        .doesNotHaveDuplicates()
+        .hasSizeGreaterThan(created.size() - 20);
+    assertThat(changes)
+        .extracting(PaddedChange::paddingBytes)
+        .contains(0)
+        .anyMatch(bytes -> bytes > 10_000);
+    assertThat(operations(performed, RevisionOperation.Compact.class)).isEmpty();
+  }
+
+  @Test
+  void invalidListsAreRejected() {
+    assertThatThrownBy(() -> perform("slow,fast", "standard"))
+        .hasMessage(
+            "'fast' is not valid; use brief, or a comma-separated list of long-lived, slow, shared, past, future");
+    assertThatThrownBy(() -> perform("brief", "no-compaction,frequent-compaction"))
+        .hasMessageContaining("remove one of them");
+  }
+
   @Test
   void oneClientIsNotEnough() {
-    assertThatThrownBy(() -> WatchWorkload.of(3, true).mainPhase(List.of("n1"), 1))
+    assertThatThrownBy(
+            () -> WatchWorkload.of(3, true, Set.of(), Set.of()).mainPhase(List.of("n1"), 1))
         .hasMessageContaining("use --concurrency 2 or more");
   }
 

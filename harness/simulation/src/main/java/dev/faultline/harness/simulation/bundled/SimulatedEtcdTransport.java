@@ -7,8 +7,10 @@ import dev.faultline.harness.system.SimulatedNode;
 import dev.faultline.raft.etcd.EtcdError.EtcdException;
 import dev.faultline.raft.etcd.EtcdService;
 import dev.faultline.workloads.etcd.CallFailure;
+import dev.faultline.workloads.etcd.ChannelWatches;
 import dev.faultline.workloads.etcd.EtcdTransport;
 import dev.faultline.workloads.etcd.MessageClient;
+import dev.faultline.workloads.etcd.WatchChannel;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.api.CampaignRequest;
 import io.etcd.jetcd.api.CompactionRequest;
@@ -26,6 +28,7 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResignRequest;
 import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.lock.LockRequest;
 import io.etcd.jetcd.api.lock.UnlockRequest;
 import java.time.Duration;
@@ -41,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimulatedEtcdTransport implements EtcdTransport {
 
+  /** Stands in for TCP's keep-alive: a long-lived watch stream breaks after this much silence. */
+  private static final Duration MAX_WATCH_SILENCE = Duration.ofSeconds(30);
+
   private final SimulatedConnection connection;
   private final Duration timeout;
   private final Client client;
@@ -48,7 +54,18 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   SimulatedEtcdTransport(SimulatedConnection connection, Duration timeout) {
     this.connection = connection;
     this.timeout = timeout;
-    this.client = new MessageClient(this::answer, new SimulatedWatches(connection, timeout));
+    this.client = new MessageClient(this::answer, new ChannelWatches(this::openBriefWatch));
+  }
+
+  private WatchChannel openBriefWatch(WatchRequest first, WatchChannel.Listener listener) {
+    var channel = new SimulatedWatchChannel(connection, timeout, first, listener);
+    connection.later(timeout, () -> channel.fail(new TimeoutException()));
+    return channel;
+  }
+
+  @Override
+  public WatchChannel openWatchChannel(WatchRequest first, WatchChannel.Listener listener) {
+    return new SimulatedWatchChannel(connection, MAX_WATCH_SILENCE, first, listener);
   }
 
   @Override
@@ -122,7 +139,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
     return ((SimulatedServer.Node) node).etcd();
   }
 
-  private static CallFailure failure(Throwable failure) {
+  static CallFailure failure(Throwable failure) {
     return switch (StageFailure.cause(failure)) {
       case EtcdException refused ->
           new CallFailure(refused.error().code().name(), refused.error().text(), true);

@@ -1,0 +1,238 @@
+package dev.faultline.harness.simulation.bundled;
+
+import com.google.protobuf.UnknownFieldSet;
+import dev.faultline.harness.system.SimulatedConnection;
+import dev.faultline.harness.system.SimulatedNode;
+import dev.faultline.raft.etcd.WatchStream;
+import dev.faultline.raft.etcd.WatchStream.WatchClient;
+import dev.faultline.workloads.etcd.WatchChannel;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A watch stream to an in-process simulated node. The client fetches one response at a time, and
+ * the node treats it as a slow watcher while a response with events is waiting.
+ */
+final class SimulatedWatchChannel implements WatchChannel {
+
+  /**
+   * The field number of {@code WatchCreateRequest.fragment} in etcd's protocol, which jetcd's stubs
+   * lack.
+   */
+  private static final int MAY_FRAGMENT = 8;
+
+  /**
+   * The field number of {@code WatchResponse.fragment}, which the stubs also lack. It means that
+   * more events follow.
+   */
+  private static final int FRAGMENT = 7;
+
+  private final SimulatedConnection connection;
+  private final Duration timeout;
+  private final Listener listener;
+  private final NodeSide nodeSide = new NodeSide();
+
+  /** The events received so far for a fragmented response. */
+  private final List<Event> fragments = new ArrayList<>();
+
+  /** Requests are sent one at a time, because the simulated network may reorder messages. */
+  private final Deque<WatchRequest> unsent = new ArrayDeque<>();
+
+  private boolean isOpen;
+  private boolean isSending;
+  private boolean isFetching;
+  private boolean isReading = true;
+  private boolean isClosed;
+  private boolean hasEnded;
+
+  /**
+   * Opens a stream with its {@code first} request.
+   *
+   * @param timeout how long the node may be silent before the stream is considered broken
+   */
+  SimulatedWatchChannel(
+      SimulatedConnection connection, Duration timeout, WatchRequest first, Listener listener) {
+    this.connection = connection;
+    this.timeout = timeout;
+    this.listener = listener;
+    fetch(node -> nodeSide.open(node, first));
+  }
+
+  private void fetch(Function<SimulatedNode, CompletionStage<WatchResponse>> request) {
+    isFetching = true;
+    var unused =
+        connection
+            .call(request, timeout)
+            .whenComplete((response, failure) -> {
+              if (failure != null) {
+                fail(failure);
+              } else if (!isClosed) {
+                isOpen = true;
+                receive(response);
+                isFetching = false;
+                proceed();
+              }
+            });
+  }
+
+  /** Fetches the next response and sends the next request, as far as that is possible now. */
+  private void proceed() {
+    if (!isOpen || isClosed || hasEnded) {
+      return;
+    }
+    if (isReading && !isFetching) {
+      fetch(nodeSide::next);
+    }
+    if (!isSending && !unsent.isEmpty()) {
+      WatchRequest request = unsent.remove();
+      isSending = true;
+      var unused =
+          connection
+              .call(node -> nodeSide.request(node, request), timeout)
+              .whenComplete((unused2, failure) -> {
+                // A later request must not take the place of one that may have been lost.
+                isSending = failure != null;
+                if (failure != null && !request.hasProgressRequest()) {
+                  fail(failure);
+                }
+                proceed();
+              });
+    }
+  }
+
+  /** Ends the stream with {@code failure}, unless it has already ended. */
+  void fail(Throwable failure) {
+    if (!isClosed && !hasEnded) {
+      hasEnded = true;
+      listener.ended(SimulatedEtcdTransport.failure(failure));
+    }
+  }
+
+  private void receive(WatchResponse response) {
+    fragments.addAll(response.getEventsList());
+    if (!response.getUnknownFields().hasField(FRAGMENT)) {
+      WatchResponse whole = response.toBuilder().clearEvents().addAllEvents(fragments).build();
+      fragments.clear();
+      listener.received(whole);
+    }
+  }
+
+  @Override
+  public void send(WatchRequest request) {
+    unsent.add(request);
+    proceed();
+  }
+
+  @Override
+  public void setReading(boolean reading) {
+    isReading = reading;
+    proceed();
+  }
+
+  @Override
+  public void close() {
+    if (!isClosed) {
+      isClosed = true;
+      var unused = connection.call(nodeSide::close, timeout);
+    }
+  }
+
+  /** The server-side state of a stream. It is lost when the node restarts. */
+  private static final class NodeSide implements WatchClient {
+
+    private final Deque<WatchResponse> waiting = new ArrayDeque<>();
+    private @Nullable CompletableFuture<WatchResponse> asked;
+    private @Nullable SimulatedNode node;
+    private @Nullable WatchStream stream;
+    private Runnable unjudged = () -> {};
+    private long sent;
+
+    CompletionStage<WatchResponse> open(SimulatedNode at, WatchRequest first) {
+      WatchStream opened = SimulatedEtcdTransport.etcd(at).watch(this);
+      node = at;
+      stream = opened;
+      unjudged = ((SimulatedServer.Node) at).store().watched(() -> wasOverdue(opened));
+      opened.request(allowingFragments(first));
+      return next(at);
+    }
+
+    /**
+     * Advances the watch, and returns whether that sent anything. It sends nothing if the node had
+     * kept the watch up to date.
+     */
+    private boolean wasOverdue(WatchStream opened) {
+      long before = sent;
+      opened.advance();
+      return sent != before;
+    }
+
+    private static WatchRequest allowingFragments(WatchRequest request) {
+      if (!request.hasCreateRequest()) {
+        return request;
+      }
+      UnknownFieldSet.Field set = UnknownFieldSet.Field.newBuilder().addVarint(1).build();
+      WatchRequest.Builder changed = request.toBuilder();
+      changed
+          .getCreateRequestBuilder()
+          .setUnknownFields(UnknownFieldSet.newBuilder().addField(MAY_FRAGMENT, set).build());
+      return changed.build();
+    }
+
+    CompletionStage<WatchResponse> next(SimulatedNode at) {
+      if (stream == null || !at.equals(node)) {
+        return CompletableFuture.failedStage(
+            new SimulatedConnection.UnreachableException("connection reset", true));
+      }
+      CompletableFuture<WatchResponse> next = new CompletableFuture<>();
+      if (waiting.isEmpty()) {
+        asked = next;
+      } else {
+        next.complete(waiting.remove());
+      }
+      stream.advance();
+      return next;
+    }
+
+    CompletionStage<Boolean> request(SimulatedNode at, WatchRequest request) {
+      if (stream != null && at.equals(node)) {
+        stream.request(allowingFragments(request));
+      }
+      return CompletableFuture.completedStage(true);
+    }
+
+    CompletionStage<Boolean> close(SimulatedNode at) {
+      if (stream != null && at.equals(node)) {
+        stream.close();
+        unjudged.run();
+      }
+      return CompletableFuture.completedStage(true);
+    }
+
+    @Override
+    public boolean isReady() {
+      return waiting.stream().allMatch(response -> response.getEventsCount() == 0);
+    }
+
+    @Override
+    public void send(WatchResponse response) {
+      sent++;
+      CompletableFuture<WatchResponse> next = asked;
+      if (next == null) {
+        waiting.add(response);
+      } else {
+        asked = null;
+        next.complete(response);
+      }
+    }
+  }
+}

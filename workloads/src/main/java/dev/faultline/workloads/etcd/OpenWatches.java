@@ -1,0 +1,285 @@
+package dev.faultline.workloads.etcd;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.revisions.WatchSegment;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.revisions.PollWatches;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.api.WatchCancelRequest;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The watches that one client keeps open between its {@link PollWatches} operations. Thread-safe.
+ */
+final class OpenWatches {
+
+  /** The watch ID of a progress notification that applies to the whole stream. */
+  private static final long ALL_WATCHES = -1;
+
+  private static final long NOT_CREATED = Long.MIN_VALUE;
+
+  private final EtcdTransport etcd;
+  private final Map<Long, Watch> watches = new LinkedHashMap<>();
+  private final List<Stream> streams = new ArrayList<>();
+  private boolean closed;
+
+  OpenWatches(EtcdTransport etcd) {
+    this.etcd = etcd;
+  }
+
+  /**
+   * Executes {@code poll}. It fails only if a stream has broken and no watch has received anything.
+   */
+  CompletionStage<Outcome> poll(PollWatches poll) {
+    update(poll);
+    CompletableFuture<PollWatches> waited = new CompletableFuture<>();
+    etcd.later(poll.duration(), () -> waited.complete(poll));
+    return waited.thenApply(unused -> collect());
+  }
+
+  synchronized void close() {
+    closed = true;
+    streams.forEach(Stream::close);
+  }
+
+  private synchronized void update(PollWatches poll) {
+    if (closed) {
+      return;
+    }
+    List<Long> listed = poll.watches().stream().map(PollWatches.Watch::id).toList();
+    for (Watch watch : List.copyOf(watches.values())) {
+      if (!listed.contains(watch.spec.id())) {
+        remove(watch);
+      }
+    }
+    for (PollWatches.Watch spec : poll.watches()) {
+      if (!watches.containsKey(spec.id())) {
+        if (streams.isEmpty() || !poll.shared()) {
+          streams.add(new Stream());
+        }
+        // Another application may compact a shared cluster, which removes previous values.
+        Watch watch = new Watch(spec, spec.previous() && !etcd.isShared(), streams.getLast());
+        watches.put(spec.id(), watch);
+        watch.stream.create(watch);
+      }
+    }
+    for (Stream stream : streams) {
+      stream.setReading(poll.reading());
+      if (poll.requestsProgress()) {
+        stream.requestProgress();
+      }
+    }
+  }
+
+  /** Cancels {@code watch}, and closes its stream if no other watch uses it. */
+  private void remove(Watch watch) {
+    watches.remove(watch.spec.id());
+    watch.isRemoved = true;
+    if (watches.values().stream().anyMatch(other -> other.stream == watch.stream)) {
+      watch.stream.cancel(watch);
+    } else {
+      watch.stream.close();
+      streams.remove(watch.stream);
+    }
+  }
+
+  private synchronized Outcome collect() {
+    List<Json> segments = new ArrayList<>();
+    CallFailure failure = null;
+    for (Watch watch : List.copyOf(watches.values())) {
+      if (!watch.responses.isEmpty() || watch.compacted != 0) {
+        segments.add(watch.takeSegment().json());
+      }
+      failure = watch.stream.failure == null ? failure : watch.stream.failure;
+      if (watch.stream.failure != null || watch.isCancelled) {
+        remove(watch);
+      }
+    }
+    if (failure != null && segments.isEmpty()) {
+      throw failure;
+    }
+    return new Outcome.Ok(new Json.Array(segments), null);
+  }
+
+  /** One watch, from its create request until it is cancelled or its stream breaks. */
+  private static final class Watch {
+
+    final PollWatches.Watch spec;
+    final boolean previous;
+    final Stream stream;
+    final List<WatchResponse> responses = new ArrayList<>();
+    long serverId = NOT_CREATED;
+    long createdAt;
+    long compacted;
+
+    /** The highest revisions in the segments that have been taken. */
+    long lastEvent;
+
+    long lastProgress;
+
+    /** Whether the server has ended the watch. */
+    boolean isCancelled;
+
+    /** Whether the client has lost interest in the watch. */
+    boolean isRemoved;
+
+    Watch(PollWatches.Watch spec, boolean previous, Stream stream) {
+      this.spec = spec;
+      this.previous = previous;
+      this.stream = stream;
+    }
+
+    void receive(WatchResponse response) {
+      if (isCancelled || isRemoved) {
+        return;
+      }
+      if (response.getCanceled()) {
+        isCancelled = true;
+        compacted = response.getCompactRevision();
+      } else {
+        responses.add(response);
+      }
+    }
+
+    WatchSegment takeSegment() {
+      WatchSegment segment =
+          new WatchSegment(
+              spec.id(),
+              spec.prefix(),
+              spec.from(),
+              createdAt,
+              lastEvent,
+              lastProgress,
+              EtcdWatch.toJson(
+                  responses.stream().map(io.etcd.jetcd.watch.WatchResponse::new).toList(),
+                  previous),
+              compacted);
+      for (WatchResponse response : responses) {
+        if (response.getEventsCount() == 0) {
+          lastProgress = Math.max(lastProgress, response.getHeader().getRevision());
+        }
+        response
+            .getEventsList()
+            .forEach(event -> lastEvent = Math.max(lastEvent, event.getKv().getModRevision()));
+      }
+      responses.clear();
+      return segment;
+    }
+  }
+
+  /** One gRPC stream, which is opened by its first request. Guarded by the enclosing object. */
+  private final class Stream implements WatchChannel.Listener {
+
+    /** The watches whose creation is not yet confirmed. The server confirms them in order. */
+    private final Deque<Watch> creating = new ArrayDeque<>();
+
+    private final Map<Long, Watch> byServerId = new LinkedHashMap<>();
+
+    /**
+     * For each unanswered progress request, the watches that existed when it was sent. The response
+     * names no watch, and says nothing about one that was created after the server produced it.
+     * etcd drops some requests; a response is then applied to fewer watches than it could be.
+     */
+    private final Deque<List<Watch>> progressRequests = new ArrayDeque<>();
+
+    private @Nullable WatchChannel channel;
+    private @Nullable CallFailure failure;
+    private boolean isReading = true;
+
+    void create(Watch watch) {
+      ByteSequence prefix = EtcdTransport.bytes(watch.spec.prefix());
+      creating.add(watch);
+      send(
+          WatchRequest.newBuilder()
+              .setCreateRequest(
+                  ChannelWatches.create(prefix, watch.spec.from(), watch.previous)
+                      .setProgressNotify(true))
+              .build());
+    }
+
+    /** Cancels {@code watch} now, or else when its creation is confirmed. */
+    void cancel(Watch watch) {
+      if (byServerId.remove(watch.serverId) != null) {
+        send(
+            WatchRequest.newBuilder()
+                .setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(watch.serverId))
+                .build());
+      }
+    }
+
+    void requestProgress() {
+      if (!byServerId.isEmpty()) {
+        progressRequests.add(List.copyOf(byServerId.values()));
+        send(ChannelWatches.PROGRESS_REQUEST);
+      }
+    }
+
+    private void send(WatchRequest request) {
+      if (channel == null) {
+        channel = etcd.openWatchChannel(request, this);
+      } else {
+        channel.send(request);
+      }
+    }
+
+    void setReading(boolean reading) {
+      if (reading != isReading) {
+        isReading = reading;
+        Objects.requireNonNull(channel).setReading(reading);
+      }
+    }
+
+    void close() {
+      Objects.requireNonNull(channel).close();
+    }
+
+    @Override
+    public void received(WatchResponse response) {
+      synchronized (OpenWatches.this) {
+        if (response.getCreated()) {
+          created(response);
+        } else if (response.getWatchId() == ALL_WATCHES && !response.getCanceled()) {
+          Objects.requireNonNullElse(progressRequests.poll(), List.<Watch>of())
+              .forEach(watch -> watch.receive(response));
+        } else if (byServerId.get(response.getWatchId()) instanceof Watch watch) {
+          watch.receive(response);
+        }
+      }
+    }
+
+    private void created(WatchResponse response) {
+      Watch watch = creating.poll();
+      if (watch == null) {
+        return;
+      }
+      watch.createdAt = response.getHeader().getRevision();
+      if (response.getCanceled()) {
+        watch.receive(response);
+        return;
+      }
+      watch.serverId = response.getWatchId();
+      byServerId.put(watch.serverId, watch);
+      if (watch.isRemoved) {
+        cancel(watch);
+      }
+    }
+
+    @Override
+    public void ended(CallFailure why) {
+      synchronized (OpenWatches.this) {
+        failure = why;
+      }
+    }
+  }
+}

@@ -1,0 +1,189 @@
+package dev.faultline.workloads.jetcd;
+
+import com.google.protobuf.ByteString;
+import dev.faultline.workloads.etcd.CallFailure;
+import dev.faultline.workloads.etcd.WatchChannel;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.etcd.jetcd.api.WatchResponse;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.netty.NettyChannelBuilder;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Opens watch streams to one node through grpc-java. jetcd's own watch client cannot be used: it
+ * opens a stream for each watch, and always reads it. Thread-safe.
+ */
+final class NettyWatchChannels {
+
+  /** HTTP/2's default window. gRPC's is 16 times as large and grows, so it would rarely fill up. */
+  private static final int WINDOW_BYTES = (1 << 16) - 1;
+
+  private final Supplier<NettyChannelBuilder> builder;
+  private final Executor loop;
+  private final ByteString prefix;
+
+  /** Confined to {@link #loop}, like all state of the streams. */
+  private @Nullable ManagedChannel connection;
+
+  /**
+   * Creates an object that connects when the first stream is opened.
+   *
+   * @param loop runs tasks in order on one thread, and never on the caller's stack
+   * @param prefix added to the keys of requests and removed from those of responses
+   */
+  NettyWatchChannels(Supplier<NettyChannelBuilder> builder, Executor loop, ByteString prefix) {
+    this.builder = builder;
+    this.loop = loop;
+    this.prefix = prefix;
+  }
+
+  WatchChannel open(WatchRequest first, WatchChannel.Listener listener) {
+    Stream stream = new Stream(listener);
+    execute(stream::start);
+    stream.send(first);
+    return stream;
+  }
+
+  void close() {
+    execute(() -> {
+      if (connection != null) {
+        connection.shutdownNow();
+      }
+    });
+  }
+
+  private void execute(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException unused) {
+      // The factory is closed, and its connections were closed with the event loop.
+    }
+  }
+
+  private WatchRequest withPrefix(WatchRequest request) {
+    if (!request.hasCreateRequest()) {
+      return request;
+    }
+    WatchCreateRequest create = request.getCreateRequest();
+    return request.toBuilder()
+        .setCreateRequest(
+            create.toBuilder()
+                .setKey(prefix.concat(create.getKey()))
+                .setRangeEnd(prefix.concat(create.getRangeEnd())))
+        .build();
+  }
+
+  /** Only the keys of events are used, not those of previous values. */
+  private WatchResponse withoutPrefix(WatchResponse response) {
+    if (prefix.isEmpty()) {
+      return response;
+    }
+    WatchResponse.Builder stripped = response.toBuilder();
+    for (Event.Builder event : stripped.getEventsBuilderList()) {
+      ByteString key = event.getKv().getKey();
+      event.getKvBuilder().setKey(key.startsWith(prefix) ? key.substring(prefix.size()) : key);
+    }
+    return stripped.build();
+  }
+
+  private final class Stream extends ClientCall.Listener<WatchResponse> implements WatchChannel {
+
+    private final WatchChannel.Listener listener;
+    private @Nullable ManagedChannel used;
+    private @Nullable ClientCall<WatchRequest, WatchResponse> call;
+    private boolean isReading = true;
+    private boolean isResponseRequested;
+
+    Stream(WatchChannel.Listener listener) {
+      this.listener = listener;
+    }
+
+    void start() {
+      ManagedChannel channel = connection;
+      if (channel == null || channel.isShutdown()) {
+        channel =
+            builder
+                .get()
+                .executor(NettyWatchChannels.this::execute)
+                .flowControlWindow(WINDOW_BYTES)
+                .maxInboundMessageSize(Integer.MAX_VALUE)
+                .disableRetry()
+                .build();
+        connection = channel;
+      }
+      used = channel;
+      call = channel.newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+      call.start(this, new Metadata());
+      requestResponse();
+    }
+
+    /** gRPC extends the flow-control window only for the messages that have been requested. */
+    private void requestResponse() {
+      if (call != null && isReading && !isResponseRequested) {
+        isResponseRequested = true;
+        call.request(1);
+      }
+    }
+
+    @Override
+    public void send(WatchRequest request) {
+      execute(() -> {
+        if (call != null) {
+          call.sendMessage(withPrefix(request));
+        }
+      });
+    }
+
+    @Override
+    public void setReading(boolean reading) {
+      execute(() -> {
+        isReading = reading;
+        requestResponse();
+      });
+    }
+
+    @Override
+    public void close() {
+      execute(() -> {
+        ClientCall<WatchRequest, WatchResponse> cancelled = call;
+        call = null;
+        if (cancelled != null) {
+          cancelled.cancel("the watch was closed", null);
+        }
+      });
+    }
+
+    @Override
+    public void onMessage(WatchResponse response) {
+      isResponseRequested = false;
+      listener.received(withoutPrefix(response));
+      requestResponse();
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+      if (call == null) {
+        return;
+      }
+      call = null;
+      CallFailure failure =
+          status.isOk()
+              ? WatchChannel.closedByServer()
+              : new CallFailure(status.getCode().name(), JetcdTransport.describe(status), true);
+      if (used != null && failure.requiresReconnect()) {
+        used.shutdownNow(); // gRPC would wait longer and longer before it reconnects.
+      }
+      listener.ended(failure);
+    }
+  }
+}

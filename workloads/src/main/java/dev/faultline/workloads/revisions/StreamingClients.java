@@ -1,0 +1,66 @@
+package dev.faultline.workloads.revisions;
+
+import dev.faultline.workloads.generator.Context;
+import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.OperationEvent;
+import dev.faultline.workloads.generator.Supply;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * Generates the main phase of the {@code watch} workload with long-lived streams. The first threads
+ * are {@link StreamingWatcher}s, and the others write and occasionally read.
+ *
+ * <p>This is one generator, so that the watchers know the newest revision and the last compaction.
+ * They make no other calls, because after a timeout their client would be replaced.
+ *
+ * @param watchers the state of each watcher that has begun, by thread
+ */
+record StreamingClients(
+    int watcherThreads,
+    Set<WatchStyle> styles,
+    String prefix,
+    boolean requestsProgress,
+    SortedMap<Integer, StreamingWatcher> watchers,
+    Writers writers)
+    implements Supply {
+
+  private static final int READS_ONE_IN = 25;
+
+  @Override
+  public Draw draw(Context context, int thread) {
+    if (thread >= watcherThreads || writers.latest() == WatchedWorkload.NONE) {
+      if (context.random().nextInt(READS_ONE_IN) == 0) {
+        return new Draw(writers.read(), this);
+      }
+      Draw write = writers.draw(context, thread);
+      return new Draw(write.operation(), with(watchers, (Writers) write.rest()));
+    }
+    StreamingWatcher watcher =
+        watchers
+            .getOrDefault(thread, StreamingWatcher.of(styles, prefix))
+            .next(writers, context.nowNanos(), context.random());
+    return new Draw(
+        watcher.poll(requestsProgress, context.nowNanos(), context.random()),
+        with(thread, watcher));
+  }
+
+  @Override
+  public Generator after(OperationEvent.Completed completed) {
+    StreamingWatcher watcher = watchers.get(completed.thread());
+    return watcher == null
+        ? with(watchers, writers.after(completed))
+        : with(completed.thread(), watcher.after(completed.outcome()));
+  }
+
+  private StreamingClients with(int thread, StreamingWatcher watcher) {
+    SortedMap<Integer, StreamingWatcher> changed = new TreeMap<>(watchers);
+    changed.put(thread, watcher);
+    return with(changed, writers);
+  }
+
+  private StreamingClients with(SortedMap<Integer, StreamingWatcher> others, Writers next) {
+    return new StreamingClients(watcherThreads, styles, prefix, requestsProgress, others, next);
+  }
+}

@@ -1,0 +1,183 @@
+package dev.faultline.workloads.revisions;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.revisions.WatchSegment;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.revisions.PollWatches.Watch;
+import dev.faultline.workloads.revisions.RevisionOperation.Follow;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+
+/**
+ * The immutable state of one client that keeps watches open and polls them. It has a fixed list of
+ * roles, and one watch for each. A watch that has served its purpose is replaced by a new one.
+ *
+ * @param watches the current watch of each role; empty before the first poll
+ * @param stalledUntilNanos when the client reads its streams again
+ */
+record StreamingWatcher(
+    Set<WatchStyle> styles,
+    String prefix,
+    List<OpenWatch> watches,
+    long nextId,
+    long stalledUntilNanos) {
+
+  /** The number of watches of each role on a shared stream. */
+  private static final int SHARED_COPIES = 2;
+
+  private static final int STALLS_ONE_IN = 12;
+  private static final int REPLACED_ONE_IN = 4;
+  private static final int PROGRESS_ONE_IN = 4;
+  private static final int SINGLE_KEY_ONE_IN = 4;
+
+  /** How long a watch that should be replaced regularly waits for its first response. */
+  private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+  /** A distance in revisions that no run covers. */
+  private static final long UNREACHABLE = 1_000_000_000;
+
+  private enum Role {
+    /** Stays open. After a compaction, it continues at the oldest revision that is left. */
+    LONG_LIVED,
+    /** Starts around the last compaction. It is replaced soon after its first response. */
+    PAST,
+    /** Starts up to 100 revisions ahead. It is replaced soon after its first response. */
+    NEAR_FUTURE,
+    /** Stays open, and must never receive anything. */
+    FAR_FUTURE
+  }
+
+  /**
+   * A watch and what it has received.
+   *
+   * @param spec has the revision at which the watch would resume
+   * @param compacted the compaction revision with which the server cancelled it, or 0
+   */
+  private record OpenWatch(
+      Role role, Watch spec, long openedNanos, boolean hasResponse, long compacted) {
+
+    OpenWatch after(WatchSegment segment) {
+      long next = Follow.next(new Outcome.Ok(segment.events(), null), spec.from());
+      return new OpenWatch(
+          role,
+          new Watch(spec.id(), spec.prefix(), next, spec.previous()),
+          openedNanos,
+          hasResponse || next > spec.from(),
+          segment.compacted());
+    }
+
+    /** A stalled client also replaces watches, so that some are created on a full stream. */
+    boolean isFinished(long nowNanos, boolean isStalled, RandomGenerator random) {
+      return compacted != 0
+          || (role == Role.PAST && isStalled && random.nextInt(REPLACED_ONE_IN) == 0)
+          || ((role == Role.PAST || role == Role.NEAR_FUTURE)
+              && (hasResponse
+                  ? random.nextBoolean()
+                  : nowNanos - openedNanos > MAX_WAIT.toNanos()));
+    }
+  }
+
+  static StreamingWatcher of(Set<WatchStyle> styles, String prefix) {
+    return new StreamingWatcher(styles, prefix, List.of(), 1, 0);
+  }
+
+  private List<Role> roles() {
+    List<Role> roles = new ArrayList<>();
+    for (int i = 0; i < (styles.contains(WatchStyle.SHARED) ? SHARED_COPIES : 1); i++) {
+      if (styles.contains(WatchStyle.PAST)) {
+        roles.add(Role.PAST);
+      }
+      if (styles.contains(WatchStyle.FUTURE)) {
+        roles.add(Role.NEAR_FUTURE);
+      }
+      if (styles.contains(WatchStyle.LONG_LIVED)
+          || !(styles.contains(WatchStyle.PAST) || styles.contains(WatchStyle.FUTURE))) {
+        roles.add(Role.LONG_LIVED);
+      }
+    }
+    if (styles.contains(WatchStyle.FUTURE)) {
+      roles.add(Role.FAR_FUTURE);
+    }
+    return roles;
+  }
+
+  /** Returns the state for the next poll: with finished watches replaced, and perhaps stalled. */
+  StreamingWatcher next(Writers store, long nowNanos, RandomGenerator random) {
+    List<Role> roles = roles();
+    List<OpenWatch> next = new ArrayList<>();
+    long id = nextId;
+    for (int i = 0; i < roles.size(); i++) {
+      Role role = roles.get(i);
+      if (!watches.isEmpty()
+          && !watches.get(i).isFinished(nowNanos, nowNanos < stalledUntilNanos, random)) {
+        next.add(watches.get(i));
+        continue;
+      }
+      long from = start(role, watches.isEmpty() ? 0 : watches.get(i).compacted(), store, random);
+      String watched =
+          role != Role.FAR_FUTURE && id > 1 && random.nextInt(SINGLE_KEY_ONE_IN) == 0
+              ? store.keys().get(random.nextInt(store.keys().size()))
+              : prefix;
+      Watch spec = new Watch(id++, watched, Math.max(1, from), random.nextBoolean());
+      next.add(new OpenWatch(role, spec, nowNanos, false, 0));
+    }
+    boolean stalls =
+        styles.contains(WatchStyle.SLOW)
+            && nowNanos >= stalledUntilNanos
+            && random.nextInt(STALLS_ONE_IN) == 0;
+    long until =
+        stalls
+            ? nowNanos + Duration.ofMillis(random.nextInt(300, 4_000)).toNanos()
+            : stalledUntilNanos;
+    return new StreamingWatcher(styles, prefix, next, id, until);
+  }
+
+  /**
+   * Returns the start revision of a new watch.
+   *
+   * @param compacted the compaction revision that cancelled its predecessor, or 0
+   */
+  private static long start(Role role, long compacted, Writers store, RandomGenerator random) {
+    long oldest = Math.max(compacted, store.compaction().revision());
+    return switch (role) {
+      case LONG_LIVED -> compacted == 0 ? store.latest() + 1 : oldest;
+      case PAST -> {
+        long around = oldest > 0 ? oldest : store.latest() - random.nextInt(WatchedWorkload.KEPT);
+        yield switch (random.nextInt(6)) {
+          case 0 -> around - random.nextInt(2, 20);
+          case 1 -> around - 1;
+          case 2 -> around + 1;
+          default -> around;
+        };
+      }
+      case NEAR_FUTURE -> store.latest() + random.nextInt(2, 101);
+      case FAR_FUTURE -> store.latest() + UNREACHABLE;
+    };
+  }
+
+  PollWatches poll(boolean requestsProgress, long nowNanos, RandomGenerator random) {
+    return new PollWatches(
+        watches.stream().map(OpenWatch::spec).toList(),
+        styles.contains(WatchStyle.SHARED),
+        nowNanos >= stalledUntilNanos,
+        requestsProgress && random.nextInt(PROGRESS_ONE_IN) == 0,
+        Duration.ofMillis(random.nextInt(50, 250)));
+  }
+
+  /** Returns the state after a poll has ended with {@code outcome}. */
+  StreamingWatcher after(Outcome outcome) {
+    if (!(outcome instanceof Outcome.Ok(Json segments, var unused))) {
+      return this;
+    }
+    List<OpenWatch> next = new ArrayList<>(watches);
+    for (Json stored : Members.elements(segments)) {
+      WatchSegment segment = WatchSegment.of(stored);
+      next.replaceAll(watch -> watch.spec().id() == segment.id() ? watch.after(segment) : watch);
+    }
+    return new StreamingWatcher(styles, prefix, next, nextId, stalledUntilNanos);
+  }
+}
