@@ -38,8 +38,8 @@ final class InvariantViolation extends RuntimeException {
         : new InvariantViolation(kind, claim + symptom.remark(), symptom.mark(about), events);
   }
 
-  boolean shows(WatchSymptom symptom) {
-    return symptom.marks(about);
+  boolean concernsProgress() {
+    return kind == RevisionAnomaly.UNASKED_PROGRESS || WatchSymptom.EARLY_PROGRESS.marks(about);
   }
 
   /** Returns a value that is equal for violations of the same kind and symptom. */

@@ -98,12 +98,12 @@ public final class RevisionChecker implements Checker {
   }
 
   /**
-   * Selects the violations to report: the first of each kind, and then the earliest others. Early
-   * progress notifications come last, because a server that has this bug shows it in most runs.
+   * Selects the violations to report: the first of each kind, and then the earliest others. Wrong
+   * progress notifications come last, because a server that sends them does so in most runs.
    */
   private static List<InvariantViolation> shown(List<InvariantViolation> violations) {
     List<InvariantViolation> ordered = new ArrayList<>(violations);
-    ordered.sort(Comparator.comparing(each -> each.shows(WatchSymptom.EARLY_PROGRESS)));
+    ordered.sort(Comparator.comparing(InvariantViolation::concernsProgress));
     Set<Object> kinds = new HashSet<>();
     return Stream.concat(
             ordered.stream().filter(each -> kinds.add(each.identity())).toList().stream(),

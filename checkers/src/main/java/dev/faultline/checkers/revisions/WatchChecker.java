@@ -41,16 +41,18 @@ final class WatchChecker {
     long last = watch.from() - 1;
     long lastEvent = segment.lastEvent();
     @Nullable Map<String, Json> lastReported = segment.lastProgress() > lastEvent ? Map.of() : null;
+    InvariantViolation unaskedProgress = null;
     for (Part part : watch.parts()) {
       long revision = part.revision();
       if (part.changes().isEmpty()) {
         if (watch.isLongLived() && revision < segment.start() - 1) {
-          throw new InvariantViolation(
-              RevisionAnomaly.UNASKED_PROGRESS,
-              "%s reported progress up to revision %d, although it started at revision %d"
-                  .formatted(watch.name(), revision, segment.start()),
-              About.NOTHING.withRevisions(revision, segment.start()),
-              watch.invocation());
+          unaskedProgress =
+              new InvariantViolation(
+                  RevisionAnomaly.UNASKED_PROGRESS,
+                  "%s reported progress up to revision %d, although it started at revision %d"
+                      .formatted(watch.name(), revision, segment.start()),
+                  About.NOTHING.withRevisions(revision, segment.start()),
+                  watch.invocation());
         }
         if (revision <= last) {
           continue;
@@ -76,6 +78,9 @@ final class WatchChecker {
       }
       last = revision;
       lastReported = part.changes();
+    }
+    if (unaskedProgress != null) {
+      throw unaskedProgress; // A wrong event would have been more important.
     }
   }
 

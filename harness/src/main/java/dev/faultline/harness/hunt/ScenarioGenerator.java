@@ -60,6 +60,9 @@ public final class ScenarioGenerator {
   static List<Strategy> strategies(SearchSpace space) {
     List<Strategy> all = new ArrayList<>();
     all.add(new CommonOptions());
+    if (space.isLinuxProgram() && space.hasWatchStreams()) {
+      all.add(new WatchOptions());
+    }
     if (space.isLinuxProgram()) {
       all.add(new Themes());
     }
@@ -103,6 +106,8 @@ public final class ScenarioGenerator {
             CommonOptions.KEYS,
             CommonOptions.OPS_PER_KEY,
             CommonOptions.READERS,
+            WatchOptions.STYLES,
+            WatchOptions.TRAFFIC,
             CommonOptions.LOCKING)
         .contains(key);
   }

@@ -145,6 +145,12 @@ record SearchSpace(
     return isPossible(given, key, value);
   }
 
+  /** Returns whether the clients can keep watches open. Like {@link #supports}, this is slow. */
+  boolean hasWatchStreams() {
+    return workloads.containsKey("watch")
+        && isPossible(given.with(Workloads.WORKLOAD, "watch"), WatchOptions.STYLES, "long-lived");
+  }
+
   private static boolean isPossible(GivenOptions given, ScenarioKey<?> key, String value) {
     List<ScenarioKey<?>> specified =
         Scenario.keys().stream().filter(each -> given.text(each).isPresent()).toList();

@@ -100,7 +100,9 @@ public final class WatchWorkload {
             ? brief.main()
             : (nodes, concurrency) ->
                 new StreamingClients(
-                    WatchedWorkload.watcherThreads(concurrency),
+                    // One per node is enough, and leaves more clients to write.
+                    Math.min(
+                        WatchedWorkload.watcherThreads(concurrency), Math.max(2, nodes.size())),
                     styles,
                     PREFIX,
                     bookmarks,
