@@ -252,8 +252,11 @@ final class OpenWatches {
         } else if (response.getWatchId() == ALL_WATCHES && !response.getCanceled()) {
           Objects.requireNonNullElse(progressRequests.poll(), List.<Watch>of())
               .forEach(watch -> watch.receive(response));
-        } else if (byServerId.get(response.getWatchId()) instanceof Watch watch) {
-          watch.receive(response);
+        } else {
+          Watch watch = byServerId.get(response.getWatchId());
+          if (watch != null) {
+            watch.receive(response);
+          }
         }
       }
     }
