@@ -11,6 +11,7 @@ import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.RegressionFile;
+import dev.faultline.harness.hunt.RegressionReplay;
 import dev.faultline.harness.run.NotKeptException;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -20,7 +21,6 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
-import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.campaign.Shard;
@@ -116,7 +116,7 @@ final class HuntCommand extends FaultlineCommand {
       names = "--baseline",
       paramLabel = "SYSTEM",
       description =
-          "Another version of an unmodified server, such as zookeeper:3.9.3. The seed of each finding is also run on it, to tell regressions from old bugs.")
+          "Another version of an unmodified server, such as zookeeper:3.9.3. Each finding is also run on it, as 'confirm' does, to tell regressions from old bugs.")
   @Nullable String beside;
 
   @Option(
@@ -184,11 +184,9 @@ final class HuntCommand extends FaultlineCommand {
       Shard part = begun.part();
       screen.line("hunting with seed " + begun.seed() + (part.whole() ? "" : ", shard " + part));
       if (!resume && part.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
-        for (var options : new RegressionFile(regressions).read()) {
-          if (isRepeated(options, common.cluster().system(), unmodified)) {
-            hunt.repeat(options);
-          }
-        }
+        new RegressionReplay(hunt, common.cluster(), unmodified)
+            .replay(new RegressionFile(regressions))
+            .ifPresent(screen::line);
       }
       hunt.run(unmodified ? 1 : threads, part, begun.record().totals().last(), begun.leads());
       screen.end();
@@ -240,22 +238,6 @@ final class HuntCommand extends FaultlineCommand {
       words.addAll(List.of("--baseline", beside));
     }
     return words;
-  }
-
-  /**
-   * Returns whether this hunt repeats {@code run} from the regression file. If the run is for any
-   * version of the hunted system, it is modified to use the hunted version. Unmodified servers may
-   * need a separate JVM, so their runs are repeated only by a hunt of the same server.
-   */
-  private static boolean isRepeated(
-      SequencedMap<ScenarioKey<?>, String> run, String hunted, boolean unmodified) {
-    Scenario before = Scenario.resolve(GivenOptions.ofOptions(run));
-    String system = before.cluster().system();
-    if (BuiltInSystems.withoutVersion(system).equals(BuiltInSystems.withoutVersion(hunted))) {
-      run.replace(ClusterSettings.SYSTEM, hunted);
-      return true;
-    }
-    return !unmodified && before.system().file().isEmpty() && RunSetup.isSimulatedInProcess(before);
   }
 
   private static long lastInThisJvm(HuntFile begun) {

@@ -6,6 +6,7 @@ import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntFinding;
 import dev.faultline.harness.hunt.OtherRun;
 import dev.faultline.harness.hunt.RegressionFile;
+import dev.faultline.harness.run.ProgramChecksums;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunSetup;
@@ -224,7 +225,9 @@ record HuntReport(
       SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
-      regressions.add(options, finding.summary());
+      try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
+        regressions.add(options, ProgramChecksums.of(setup.request()).id(), finding.summary());
+      }
       printLabelled("added to", regressions.path().toString());
     }
   }

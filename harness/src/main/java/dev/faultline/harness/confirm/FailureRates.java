@@ -83,6 +83,22 @@ public record FailureRates(Optional<Tally> before, Tally after) {
         100.0 * RULE_OF_THREE / after.passed());
   }
 
+  /**
+   * Says whether the finding is a regression, if {@link #after} are runs of an earlier {@code
+   * release}.
+   */
+  public String describeBaseline(String release) {
+    Tally hunted = before.orElse(Tally.EMPTY);
+    String conclusion =
+        after.failed() > 0
+            ? "not a regression"
+            : hunted.failed() >= MIN_OLD_FAILURES && after.passed() >= hunted.runs()
+                ? "probably a regression"
+                : "too few failures to tell whether this is a regression";
+    return "%s: in variations of this run, %s with %s, and %s with the hunted version"
+        .formatted(conclusion, after.describe(), release, hunted.describe());
+  }
+
   /** Returns a text such as {@code old: 14 of 20 runs fail; new: 0 of 60 runs fail}. */
   public String describe() {
     return before.map(old -> "old: " + old.describe() + "; ").orElse("")

@@ -4,6 +4,8 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.confirm.Confirmation;
+import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.KeptRun;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSeries;
@@ -15,6 +17,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.results.FindingKind;
 import dev.faultline.results.campaign.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,6 +50,9 @@ public final class Hunt {
   private static final int REPEATED_ONE_IN = 100;
 
   private static final int REPEATED_FIRST = 10;
+
+  /** The number of variations of a finding that are run on each version for a comparison. */
+  private static final int BASELINE_RUNS = 10;
 
   /**
    * The conditions that end a hunt.
@@ -130,15 +136,17 @@ public final class Hunt {
     compared.addAll(how.compared());
   }
 
-  /** Repeats a run from an earlier hunt, as run number 0. This hunt's limits apply. */
-  public void repeat(SequencedMap<ScenarioKey<?>, String> options)
+  /** Repeats a run from an earlier hunt, as run number 0. Returns empty if the hunt has ended. */
+  Optional<HuntedRun> repeat(SequencedMap<ScenarioKey<?>, String> options)
       throws IOException, EnvironmentException {
-    if (!series.isInterrupted()) {
-      Optional<HuntedRun> made = make(0, options, GivenOptions.NONE);
-      if (made.isPresent()) {
-        report(made.get());
-      }
+    if (series.isInterrupted() || end.isDone()) {
+      return Optional.empty();
     }
+    Optional<HuntedRun> made = make(0, options, GivenOptions.NONE);
+    if (made.isPresent()) {
+      report(made.get());
+    }
+    return made;
   }
 
   /** Executes the whole hunt from its first run; see {@link #run(int, Shard, long, Corpus)}. */
@@ -238,7 +246,7 @@ public final class Hunt {
         run = again.isPresent() ? run.comparedWith(again.get().run()) : run;
       }
       return Optional.of(
-          kept == null ? run : run.keptIn(kept.directory(), compare(run, common, kept)));
+          kept == null ? run : run.keptIn(kept.directory(), compare(run, request, common, kept)));
     }
   }
 
@@ -260,11 +268,12 @@ public final class Hunt {
   }
 
   /**
-   * Repeats the first run with each kind of violation on the baseline version. Returns a sentence
-   * that describes the outcome, which is also added to {@code kept}; empty if the run was not
-   * repeated.
+   * Repeats the first run with each kind of violation on the baseline version, and variations of it
+   * if the same seed does not fail there. Returns a sentence that describes the outcome, which is
+   * also added to {@code kept}; empty if the run was not repeated.
    */
-  private Optional<String> compare(HuntedRun run, GivenOptions common, KeptRun kept)
+  private Optional<String> compare(
+      HuntedRun run, RunRequest request, GivenOptions common, KeptRun kept)
       throws IOException, EnvironmentException {
     Optional<String> beside = Objects.requireNonNull(keeping).beside();
     if (beside.isEmpty()
@@ -274,12 +283,25 @@ public final class Hunt {
     }
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run.drawn());
     options.put(ClusterSettings.SYSTEM, beside.get());
-    Optional<String> remark =
-        makeAfresh(run.number(), options, common).map(other -> run.beside(beside.get(), other));
-    if (remark.isPresent()) {
-      kept.note("beside", remark.get());
+    Optional<HuntedRun> sameSeed = makeAfresh(run.number(), options, common);
+    if (sameSeed.isEmpty()) {
+      return Optional.empty();
     }
-    return remark;
+    String remark = "not a regression: " + beside.get() + " has the same violation with this seed";
+    if (!sameSeed.get().kind().equals(run.kind())) {
+      GivenOptions hunted = common.overlaidWith(GivenOptions.ofOptions(run.drawn()));
+      NearbyRuns nearby = new NearbyRuns(request.scenario(), request.plan());
+      remark =
+          new Confirmation(FindingKind.parse(run.kind()), nearby, Optional.empty(), end)
+              .compare(
+                  Optional.of(hunted),
+                  hunted.with(ClusterSettings.SYSTEM, beside.get()),
+                  BASELINE_RUNS,
+                  unused -> {})
+              .describeBaseline(beside.get());
+    }
+    kept.note("beside", remark);
+    return Optional.of(remark);
   }
 
   /**

@@ -52,19 +52,6 @@ public record HuntedRun(
   }
 
   /**
-   * Returns a sentence that compares this run with {@code other}, the run of the baseline {@code
-   * release} with the same seed.
-   */
-  String beside(String release, HuntedRun other) {
-    if (other.run.verdict() instanceof Verdict.Valid) {
-      return release + " passes with the same seed, so the bug may be new";
-    }
-    return other.run.verdict() instanceof Verdict.Invalid && other.kind().equals(kind())
-        ? "not a regression: " + release + " has the same violation with this seed"
-        : release + " has a different result with this seed: " + other.summary();
-  }
-
-  /**
    * Returns a run whose cluster failed to start. Simulated machines have no faults before the
    * clients start, so this counts as a violation. For an unmodified server, which was not written
    * for the simulator, the verdict is unknown instead.

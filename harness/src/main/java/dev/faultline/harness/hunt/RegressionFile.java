@@ -2,6 +2,7 @@ package dev.faultline.harness.hunt;
 
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.run.ProgramChecksums;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -44,13 +45,27 @@ public record RegressionFile(Path path) {
   private static final Pattern QUOTE = Pattern.compile("\\s*[^\\s#]*'");
   private static final String PLUGIN = "--" + ClusterSettings.PLUGIN.word();
 
+  private static final Pattern BUILD = Pattern.compile(" # build (\\p{XDigit}+): ");
+
+  /**
+   * A listed run.
+   *
+   * @param build the {@linkplain ProgramChecksums#id identifier} of the programs with which it
+   *     failed; empty if none was recorded
+   */
+  record Entry(SequencedMap<ScenarioKey<?>, String> options, String build) {}
+
   /**
    * Returns the options of each listed run; empty if the file does not exist.
    *
    * @throws UserError if a line is not a valid command; the error names the line
    */
   public List<SequencedMap<ScenarioKey<?>, String>> read() throws IOException {
-    List<SequencedMap<ScenarioKey<?>, String>> runs = new ArrayList<>();
+    return entries().stream().map(Entry::options).toList();
+  }
+
+  List<Entry> entries() throws IOException {
+    List<Entry> runs = new ArrayList<>();
     if (!Files.exists(path)) {
       return runs;
     }
@@ -58,7 +73,9 @@ public record RegressionFile(Path path) {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i).strip();
       if (!line.isEmpty() && !line.startsWith("#")) {
-        runs.add(options(line, path + ":" + (i + 1)));
+        Matcher build = BUILD.matcher(line);
+        runs.add(
+            new Entry(options(line, path + ":" + (i + 1)), build.find() ? build.group(1) : ""));
       }
     }
     return runs;
@@ -108,9 +125,11 @@ public record RegressionFile(Path path) {
   /**
    * Appends a run unless it is already listed.
    *
+   * @param build the identifier of its programs; empty if there is none
    * @param found its finding, in one sentence
    */
-  public void add(Map<ScenarioKey<?>, String> options, String found) throws IOException {
+  public void add(Map<ScenarioKey<?>, String> options, String build, String found)
+      throws IOException {
     if (read().contains(options)) {
       return;
     }
@@ -119,6 +138,7 @@ public record RegressionFile(Path path) {
     String line =
         ShellCommand.ofCheckout(words)
             + "  # "
+            + (build.isEmpty() ? "" : "build " + build + ": ")
             + found.lines().findFirst().orElse("").strip()
             + "\n";
     String before = Files.exists(path) ? TextFile.read(path) : "";

@@ -90,6 +90,21 @@ class HuntCommandTest {
     assertThat(Files.readString(regressions).lines()).hasSize(1);
   }
 
+  @Test
+  void aRegressionRunOfAnotherBuildIsVaried() throws Exception {
+    String run =
+        "./faultline run --cluster simulated --nodes 1 --duration 1s --rate 20 --faults none";
+    Files.writeString(
+        directory.resolve("regressions.txt"),
+        run + " --seed 1  # build 00c0ffee: lost\n" + run + " --seed 2  # lost\n");
+    Ran hunt = hunt(new String[] {"--duration", "1s", "--rate", "50"}, "--runs", "1");
+    assertThat(hunt.err())
+        .containsIgnoringWhitespaces(
+            "replayed 2 of 2 runs",
+            "0 failed; 1 had passed with changed programs, so 10 variations");
+    assertThat(hunt.out()).contains("13 runs in ");
+  }
+
   /** They take another JVM, and perhaps jars that are not there. */
   @Test
   void whatReleasedServersFailedIsLeftToHuntsOfThem() throws Exception {

@@ -66,6 +66,16 @@ class FailureRatesTest {
         .isEqualTo(ExitCode.INVALID);
   }
 
+  @ParameterizedTest
+  @CsvSource({"6, 1, not a regression", "6, 0, probably a regression", "2, 0, too few failures"})
+  void aBaselineIsComparedByItsFailures(int hunted, int baseline, String conclusion) {
+    FailureRates rates =
+        new FailureRates(Optional.of(tally(10, hunted, 0, 0)), tally(10, baseline, 0, 0));
+    assertThat(rates.describeBaseline("v1"))
+        .startsWith(conclusion)
+        .contains(baseline + " of 10 runs fail with v1");
+  }
+
   /** The change halves the failure rate, as a change of timing might. */
   @ParameterizedTest
   @ValueSource(doubles = {0.02, 0.1, 0.3, 0.9})

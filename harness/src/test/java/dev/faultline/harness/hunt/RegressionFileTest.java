@@ -38,11 +38,21 @@ class RegressionFileTest {
   @Test
   void whatWasAddedIsReadOnce() throws Exception {
     assertThat(file.read()).isEmpty();
-    file.add(options("1"), "k1 was lost\nand more");
-    file.add(options("2"), "it's # strange");
-    file.add(options("1"), "again");
+    file.add(options("1"), "", "k1 was lost\nand more");
+    file.add(options("2"), "", "it's # strange");
+    file.add(options("1"), "", "again");
     assertThat(file.read()).containsExactly(options("1"), options("2"));
     assertThat(Files.readString(file.path())).contains("# k1 was lost\n").doesNotContain("more");
+  }
+
+  @Test
+  void theBuildIsKeptInTheComment() throws Exception {
+    file.add(options("1"), "00c0ffee", "lost");
+    file.add(options("2"), "", "lost");
+    assertThat(file.entries())
+        .containsExactly(
+            new RegressionFile.Entry(options("1"), "00c0ffee"),
+            new RegressionFile.Entry(options("2"), ""));
   }
 
   @Test
@@ -50,7 +60,7 @@ class RegressionFileTest {
     Files.writeString(
         file.path(),
         "\n# why\n  ./faultline run --seed '7' --nodes  3 # a note\n./faultline run --seed 8");
-    file.add(options("9"), "new");
+    file.add(options("9"), "", "new");
     assertThat(file.read())
         .containsExactly(
             new LinkedHashMap<>(Map.of(Scenario.SEED, "7", ClusterSettings.NODES, "3")),

@@ -1,0 +1,134 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.run.ProgramChecksums;
+import dev.faultline.harness.run.RunRequest;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.system.file.BuiltInSystems;
+import dev.faultline.results.text.NumberText;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import java.util.SequencedMap;
+
+/**
+ * Replays the runs of a regression file at the start of a hunt.
+ *
+ * <p>If the programs have changed since a run failed, its seed no longer reproduces it, and a pass
+ * means little. Variations of the run are then tried too, as {@code confirm} does.
+ */
+public final class RegressionReplay {
+
+  private static final int NEARBY_RUNS = 10;
+
+  private final Hunt hunt;
+  private final ClusterSettings hunted;
+  private final boolean runsPrograms;
+
+  private int replayed;
+  private int failed;
+  private int changed;
+  private int nearby;
+
+  /**
+   * Creates a replay for {@code hunt}.
+   *
+   * @param hunted the system that is hunted
+   * @param runsPrograms whether it is an unmodified server
+   */
+  public RegressionReplay(Hunt hunt, ClusterSettings hunted, boolean runsPrograms) {
+    this.hunt = hunt;
+    this.hunted = hunted;
+    this.runsPrograms = runsPrograms;
+  }
+
+  /** Replays the runs that apply to the hunt. Returns a summary; empty if there were none. */
+  public Optional<String> replay(RegressionFile file) throws IOException, EnvironmentException {
+    int applicable = 0;
+    for (RegressionFile.Entry entry : file.entries()) {
+      Optional<SequencedMap<ScenarioKey<?>, String>> options = forHuntedSystem(entry.options());
+      if (options.isPresent()) {
+        applicable++;
+        replay(options.get(), entry.build());
+      }
+    }
+    if (applicable == 0) {
+      return Optional.empty();
+    }
+    String variations =
+        "; %d had passed with changed programs, so %s tried too"
+            .formatted(
+                changed, NumberText.count(nearby, "variation") + (nearby == 1 ? " was" : " were"));
+    return Optional.of(
+        "replayed %d of %s from %s: %d failed%s"
+            .formatted(
+                replayed,
+                NumberText.count(applicable, "run"),
+                file.path(),
+                failed,
+                changed == 0 ? "" : variations));
+  }
+
+  private void replay(SequencedMap<ScenarioKey<?>, String> options, String recordedBuild)
+      throws IOException, EnvironmentException {
+    Optional<HuntedRun> run = hunt.repeat(options);
+    if (run.isEmpty()) {
+      return;
+    }
+    replayed++;
+    if (!fails(run)) {
+      Optional<NearbyRuns> variations = variationsIfChanged(options, recordedBuild);
+      changed += variations.isPresent() ? 1 : 0;
+      for (int i = 0; variations.isPresent() && i < NEARBY_RUNS && !fails(run); i++) {
+        SequencedMap<ScenarioKey<?>, String> varied = new LinkedHashMap<>(options);
+        varied.putAll(variations.get().options(i));
+        run = hunt.repeat(varied);
+        nearby += run.isPresent() ? 1 : 0;
+      }
+    }
+    failed += fails(run) ? 1 : 0;
+  }
+
+  private static boolean fails(Optional<HuntedRun> run) {
+    return run.filter(done -> done.run().verdict() instanceof Verdict.Invalid).isPresent();
+  }
+
+  private static Optional<NearbyRuns> variationsIfChanged(
+      SequencedMap<ScenarioKey<?>, String> options, String recordedBuild) {
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
+      RunRequest request = setup.request();
+      return ProgramChecksums.of(request).id().equals(recordedBuild)
+          ? Optional.empty()
+          : Optional.of(new NearbyRuns(request.scenario(), request.plan()));
+    }
+  }
+
+  /**
+   * Returns the options with which {@code run} is replayed; empty if it does not apply. A run of
+   * any version of the hunted system uses the hunted version and program. Unmodified servers may
+   * need a separate JVM, so their runs are replayed only by a hunt of the same server.
+   */
+  private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
+      SequencedMap<ScenarioKey<?>, String> run) {
+    Scenario before = Scenario.resolve(GivenOptions.ofOptions(run));
+    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run);
+    if (BuiltInSystems.withoutVersion(before.cluster().system())
+        .equals(BuiltInSystems.withoutVersion(hunted.system()))) {
+      options.replace(ClusterSettings.SYSTEM, hunted.system());
+      options.compute(
+          ClusterSettings.PROGRAM, (key, old) -> hunted.options().program().orElse(null));
+      return Optional.of(options);
+    }
+    return !runsPrograms
+            && before.system().file().isEmpty()
+            && RunSetup.isSimulatedInProcess(before)
+        ? Optional.of(options)
+        : Optional.empty();
+  }
+}
