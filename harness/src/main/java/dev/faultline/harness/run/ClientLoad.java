@@ -15,6 +15,7 @@ import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Step;
 import dev.faultline.workloads.generator.WithoutClusterWide;
+import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -84,7 +85,13 @@ final class ClientLoad {
             thread -> isPatient(thread, nodes.size()) ? waiting : hasty,
             recorder,
             scenario.seed().fork("clients").random());
-    interpreter.observe(observer);
+    interpreter.observe(finished -> {
+      // A query that another role answers shows nothing about the client's node.
+      if (!(finished.operation() instanceof NamedOperation.Question query)
+          || query.role().isEmpty()) {
+        observer.accept(finished);
+      }
+    });
   }
 
   /**

@@ -202,6 +202,7 @@ final class RecoveryWait {
         })
         .thenCompose(view ->
             view.leader().orElseThrow().reportsAppliedIndex()
+                    || !(usesHealthChecks() || isSupported(probeOperation()))
                 ? CompletableFuture.<Map<String, Answer>>completedFuture(null)
                 : watch.until(
                     this::probeLeader, patience, answers -> describe(failed(answers), answers)));

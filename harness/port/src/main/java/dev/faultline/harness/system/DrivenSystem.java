@@ -17,14 +17,27 @@ public interface DrivenSystem extends SystemUnderTest {
   /** Returns a copy of this system that uses another driver for the same protocol. */
   DrivenSystem with(SystemDriver other);
 
+  /** Returns the queries of rules that go to other roles than the driver's; none by default. */
+  default RoleQueries roleQueries() {
+    return RoleQueries.NONE;
+  }
+
   @Override
   default ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return driver().clients(ofClientNodes(endpoints), timeout);
+    return roleQueries()
+        .addTo(
+            driver().clients(ofClientNodes(endpoints), timeout),
+            endpoints,
+            (driver, nodes) -> driver.clients(nodes, timeout));
   }
 
   @Override
   default ClientFactory clientsOf(Map<String, ClientEndpoint> endpoints, Duration timeout) {
-    return driver().clientsOf(ofClientNodes(endpoints), timeout);
+    return roleQueries()
+        .addTo(
+            driver().clientsOf(ofClientNodes(endpoints), timeout),
+            endpoints,
+            (driver, nodes) -> driver.clientsOf(nodes, timeout));
   }
 
   @Override

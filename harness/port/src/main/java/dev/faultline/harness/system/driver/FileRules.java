@@ -5,6 +5,7 @@ import dev.faultline.checkers.rules.Occurrences;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -37,7 +38,8 @@ import java.util.stream.Stream;
  *   no-debts: {ask: select min(balance) from account, always: "&gt;= 0"}
  * </pre>
  *
- * @param commands the implementation of each operation and the query of each rule, by name
+ * @param commands the implementation of each operation and the query of each rule that names no
+ *     role, by name
  */
 public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
 
@@ -63,6 +65,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
   private static final String RECOVERED = "recovered";
   private static final String EVENTUALLY = "eventually";
   private static final String WITHIN = "within";
+  private static final String ROLE = "role";
   private static final Duration DEFAULT_WITHIN = Duration.ofSeconds(10);
 
   /** Together with the final queries, this must fit into the time limit of the final phase. */
@@ -113,7 +116,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
   }
 
   boolean isNone() {
-    return commands.isEmpty();
+    return workload.rules().isEmpty();
   }
 
   /** Returns the name under which the system file defines {@code operation}. */
@@ -139,7 +142,12 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
     return arguments;
   }
 
-  public static FileRules read(YamlNode.Mapping system) {
+  /**
+   * Reads the operations and rules of {@code system}.
+   *
+   * @param roles the roles and nodes that a rule may name
+   */
+  public static FileRules read(YamlNode.Mapping system, List<String> roles) {
     Map<String, Command> commands = new LinkedHashMap<>();
     List<Kind> kinds = new ArrayList<>();
     for (Map.Entry<String, YamlNode.Entry> declared :
@@ -161,14 +169,60 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
           declared
               .getValue()
               .value()
-              .mapping("a rule", List.of("ask", "value", ALWAYS, RECOVERED, EVENTUALLY, WITHIN));
+              .mapping(
+                  "a rule", List.of("ask", "value", ALWAYS, RECOVERED, EVENTUALLY, WITHIN, ROLE));
       put(commands, declared, rule, "ask", List.of());
+      rule.text(ROLE).ifPresent(role -> requireRole(role, roles));
       rules.add(rule(declared.getKey(), rule, kinds));
     }
     if (rules.isEmpty() && !kinds.isEmpty()) {
       throw system.wrong("'operations' requires 'rules'; add at least one rule to check");
     }
+    rules.stream().filter(rule -> !rule.role().isEmpty()).map(Rule::name).forEach(commands::remove);
     return new FileRules(new RulesWorkload(kinds, rules), commands);
+  }
+
+  private static void requireRole(YamlNode.Text role, List<String> roles) {
+    if (!roles.contains(role.value())) {
+      throw role.wrong(
+          roles.isEmpty()
+              ? "'role' names one of the 'roles', but this file has none"
+              : "unknown role '" + role.value() + "'" + NearestName.choice(role.value(), roles));
+    }
+  }
+
+  /**
+   * Returns a driver for the rules of {@code system} that name {@code role}; empty if none does.
+   *
+   * @param own the role's driver. Unless it uses JDBC, the queries are HTTP requests
+   */
+  public static Optional<SystemDriver> driverOfRole(
+      YamlNode.Mapping system, String role, SystemDriver own) {
+    Map<String, Command> queries = new LinkedHashMap<>();
+    for (Map.Entry<String, YamlNode.Entry> declared :
+        system.within(RULES_KEY, List.of()).entries().entrySet()) {
+      YamlNode.Mapping rule = declared.getValue().value().mapping("a rule", List.of());
+      if (rule.text(ROLE).filter(named -> named.value().equals(role)).isPresent()) {
+        put(queries, declared, rule, "ask", List.of());
+      }
+    }
+    if (queries.isEmpty()) {
+      return Optional.empty();
+    }
+    if (own instanceof SqlDriver database) {
+      return Optional.of(database.withOnly(queries));
+    }
+    for (Command query : queries.values()) {
+      if (!HttpDriver.isRequest(query.texts().getFirst().value())) {
+        throw query
+            .texts()
+            .getFirst()
+            .wrong(
+                "the role '%s' has no 'jdbc', so the query must be an HTTP request, such as  GET /orders"
+                    .formatted(role));
+      }
+    }
+    return Optional.of(HttpDriver.withOnly(queries, own instanceof HttpDriver http ? http : null));
   }
 
   private static Rule rule(String name, YamlNode.Mapping rule, List<Kind> kinds) {
@@ -194,7 +248,7 @@ public record FileRules(RulesWorkload workload, Map<String, Command> commands) {
         mode.equals(EVENTUALLY)
             ? within.map(FileRules::within).orElse(DEFAULT_WITHIN)
             : Duration.ZERO,
-        "");
+        rule.text(ROLE).map(YamlNode.Text::value).orElse(""));
   }
 
   private static Duration within(YamlNode.Text text) {

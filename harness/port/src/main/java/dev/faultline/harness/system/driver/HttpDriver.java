@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.Maps;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
@@ -119,11 +120,7 @@ public record HttpDriver(
         requests.put(f, request(configured.get(), variables(f, hasVersion), Optional.empty()));
       }
     }
-    for (Map.Entry<String, FileRules.Command> own : rules.commands().entrySet()) {
-      FileRules.Command command = own.getValue();
-      requests.put(
-          own.getKey(), request(command.only("request"), command.arguments(), command.value()));
-    }
+    requests.putAll(requestsOf(rules.commands()));
     if (rules.isNone() && !(requests.containsKey("read") && requests.containsKey("write"))) {
       throw keys.wrong("'read' and 'write' are required, for example  read: GET /kv/{key}");
     }
@@ -138,6 +135,34 @@ public record HttpDriver(
     checkVersion(keys, headers.values());
     HttpLeadership leadership = keys.value("leads").map(HttpLeadership::read).orElse(null);
     return new HttpDriver(requests, HttpAnswers.read(keys), headers, leadership, null, remove, "");
+  }
+
+  private static Map<String, Request> requestsOf(Map<String, FileRules.Command> commands) {
+    Map<String, Request> requests = new LinkedHashMap<>();
+    commands.forEach((name, command) ->
+        requests.put(name, request(command.only("request"), command.arguments(), command.value())));
+    return requests;
+  }
+
+  /**
+   * Returns a driver that sends only {@code queries}, with the headers and statuses of {@code
+   * like}, if any.
+   */
+  static HttpDriver withOnly(Map<String, FileRules.Command> queries, @Nullable HttpDriver like) {
+    return new HttpDriver(
+        requestsOf(queries),
+        like == null ? HttpAnswers.read(new YamlNode.Mapping("", Map.of())) : like.answers,
+        like == null
+            ? Map.of()
+            : Maps.filterValues(like.headers, header -> !like.usesVariable(header, List.of())),
+        null,
+        null,
+        null,
+        "");
+  }
+
+  static boolean isRequest(String text) {
+    return REQUEST.matcher(text.strip()).matches();
   }
 
   /** Requires that {@code version} is given if, and only if, {@code cas} sends the version. */
@@ -448,16 +473,7 @@ public record HttpDriver(
   Map<String, String> headersOf(Request request, Map<String, String> arguments) {
     Map<String, String> all = new LinkedHashMap<>();
     headers.forEach((name, template) -> {
-      boolean isForOthers =
-          VARIABLE
-              .matcher(template)
-              .results()
-              .map(found -> found.group(1))
-              .filter(variable -> !request.variables().contains(variable))
-              .anyMatch(variable ->
-                  requests.values().stream()
-                      .anyMatch(other -> other.variables().contains(variable)));
-      if (!isForOthers) {
+      if (!usesVariable(template, request.variables())) {
         all.put(name, filledIn(template, arguments));
       }
     });
@@ -465,6 +481,13 @@ public record HttpDriver(
       all.put(CONTENT_TYPE, "application/json");
     }
     return all;
+  }
+
+  /** Returns whether {@code header} uses a variable of some request, other than {@code except}. */
+  private boolean usesVariable(String header, List<String> except) {
+    return requests.values().stream()
+        .flatMap(request -> request.variables().stream())
+        .anyMatch(variable -> !except.contains(variable) && header.contains("{" + variable + "}"));
   }
 
   /** Returns the values of the variables for {@code operation}, as a new map. */

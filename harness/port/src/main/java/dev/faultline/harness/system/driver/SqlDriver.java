@@ -184,15 +184,7 @@ public record SqlDriver(
     for (String f : FUNCTIONS) {
       keys.text(f).ifPresent(text -> statements.put(f, Statement.of(text, PARAMETERS)));
     }
-    Map<String, List<Statement>> own = new LinkedHashMap<>();
-    rules
-        .commands()
-        .forEach((name, command) ->
-            own.put(
-                name,
-                command.texts().stream()
-                    .map(text -> Statement.of(text, command.arguments()))
-                    .toList()));
+    Map<String, List<Statement>> own = statementsOf(rules.commands());
     if (rules.isNone() && !(statements.containsKey("read") && statements.containsKey("write"))) {
       throw keys.wrong(
           "'read' and 'write' are required, for example  read: select v from kv where k = :key");
@@ -208,6 +200,35 @@ public record SqlDriver(
         rolledBack.isEmpty() ? STANDARD_ROLLED_BACK : rolledBack,
         keys.text("leads").map(YamlNode.Text::value).orElse(null),
         keys.list("tables").stream().map(YamlNode.Text::value).toList());
+  }
+
+  private static Map<String, List<Statement>> statementsOf(
+      Map<String, FileRules.Command> commands) {
+    Map<String, List<Statement>> statements = new LinkedHashMap<>();
+    commands.forEach((name, command) ->
+        statements.put(
+            name,
+            command.texts().stream()
+                .map(text -> Statement.of(text, command.arguments()))
+                .toList()));
+    return statements;
+  }
+
+  /**
+   * Returns a driver for the same database that executes only {@code queries}, and creates no
+   * tables.
+   */
+  SqlDriver withOnly(Map<String, FileRules.Command> queries) {
+    return new SqlDriver(
+        driver,
+        url,
+        isolation,
+        List.of(),
+        Map.of(),
+        statementsOf(queries),
+        rolledBack,
+        leads,
+        List.of());
   }
 
   private static @Nullable Integer isolation(YamlNode.Mapping keys) {
@@ -322,8 +343,13 @@ public record SqlDriver(
 
   private boolean leads(InetSocketAddress node, Map<String, InetSocketAddress> all)
       throws SQLException {
-    try (Connection database = connect(node, all);
-        java.sql.Statement statement = database.createStatement();
+    try (Connection database = connect(node, all)) {
+      return leads(database);
+    }
+  }
+
+  private boolean leads(Connection database) throws SQLException {
+    try (java.sql.Statement statement = database.createStatement();
         ResultSet rows = statement.executeQuery(Objects.requireNonNull(leads))) {
       return rows.next() && rows.getBoolean(1);
     }
@@ -434,6 +460,13 @@ public record SqlDriver(
      */
     private Outcome perform(Connection database, NamedOperation operation, boolean isAtomic)
         throws SQLException {
+      if (operation instanceof NamedOperation.Question question
+          && !question.role().isEmpty()
+          && leads != null
+          && nodes.size() > 1
+          && !leads(database)) { // A standby may lag behind what was acknowledged.
+        return new Outcome.Fail(new OperationError("not-leader", "the node is a standby", true));
+      }
       Json answer = Json.NULL;
       String query = "";
       boolean canUndo = true;

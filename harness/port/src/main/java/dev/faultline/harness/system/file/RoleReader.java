@@ -1,9 +1,11 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.harness.system.RoleQueries;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.driver.FileRules;
 import dev.faultline.nemeses.NearestName;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Builds a system from a system file that declares {@code roles}. */
 record RoleReader(
@@ -96,9 +99,29 @@ record RoleReader(
             layout,
             roles,
             hasTopLevelDriver ? top.driver() : clients.driver(),
-            (hasTopLevelDriver ? top : clients.system()).rules());
+            (hasTopLevelDriver ? top : clients.system()).rules(),
+            roleQueries(roles));
     var unused = system.startStages(layout.nodes()); // Validates the setup steps.
     return system;
+  }
+
+  /** Gives each role that a rule names a driver for that rule's query. */
+  private RoleQueries roleQueries(List<FileRole> roles) {
+    RoleLayout.Entry clients = layout.clientRole();
+    YamlNode.Mapping declaring =
+        Stream.of(keys, clients.keys(), clients.included())
+            .filter(each -> each.value(FileRules.RULES_KEY).isPresent())
+            .findFirst()
+            .orElse(keys);
+    Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
+    for (FileRole role : roles) {
+      for (String name : Iterables.concat(List.of(role.name()), role.nodes())) {
+        List<String> nodes = name.equals(role.name()) ? role.nodes() : List.of(name);
+        FileRules.driverOfRole(declaring, name, role.driver())
+            .ifPresent(driver -> targets.put(name, new RoleQueries.Target(nodes, driver)));
+      }
+    }
+    return new RoleQueries(targets);
   }
 
   /** Reads the top-level keys, except those that the client role takes over. */

@@ -10,6 +10,7 @@ import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.harness.system.RoleQueries;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemDriver;
@@ -47,7 +48,8 @@ record RoleSystem(
     RoleLayout layout,
     List<FileRole> members,
     SystemDriver driver,
-    Optional<Workload> rules)
+    Optional<Workload> rules,
+    RoleQueries roleQueries)
     implements DrivenSystem {
 
   @Override
@@ -62,7 +64,7 @@ record RoleSystem(
 
   @Override
   public DrivenSystem with(SystemDriver other) {
-    return new RoleSystem(top, layout, members, other, rules);
+    return new RoleSystem(top, layout, members, other, rules, roleQueries);
   }
 
   private FileRole roleOf(String node) {

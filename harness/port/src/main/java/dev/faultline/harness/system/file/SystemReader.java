@@ -32,6 +32,9 @@ final class SystemReader {
   /** The values of the file's options. */
   private final Map<String, String> options = new LinkedHashMap<>();
 
+  /** The names of the file's roles and of their nodes. */
+  private final List<String> roleNames;
+
   private final FileDriver clients;
   private final String name;
   private final Optional<ContainerImage> image;
@@ -53,6 +56,8 @@ final class SystemReader {
       Map<String, String> roles)
       throws IOException {
     known.putAll(roles);
+    this.roleNames =
+        roles.keySet().stream().map(variable -> variable.split("\\.", 2)[0]).distinct().toList();
     this.file = file;
     this.directory =
         Optional.ofNullable(file.toAbsolutePath().normalize().getParent()).orElse(Path.of("/"));
@@ -135,7 +140,7 @@ final class SystemReader {
     if (routing == PeerRouting.SOCKS) {
       checkSocksIsUsed(words, files);
     }
-    FileRules rules = FileRules.read(keys);
+    FileRules rules = FileRules.read(keys, roleNames);
     SystemDriver driver = clients.read(file, keys, rules, options);
     return new DescribedSystem(
         name,

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.rules.RulesChecker;
+import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.SystemUnderTest;
@@ -78,6 +79,56 @@ class FileRulesTest {
               ok -> assertThat(ok.value()).isEqualTo(Json.array(Json.of(1), Json.of(2))));
       assertThat(invoke(client, new Question("total", "10"))).isEqualTo(ok("10", "sum"));
     }
+  }
+
+  private static final String SHOP =
+      """
+      name: shop
+      roles:
+        db:
+          program: db
+          count: 2
+          arguments: ["{client.port}"]
+          jdbc:
+            url: "jdbc:h2:mem:{client}00;DB_CLOSE_DELAY=-1"
+            read: select 1
+            write: select 1
+            leads: select database() = '200'
+        app: {program: app, arguments: ["{client.port}", "{db.client}"]}
+      clients: app
+      http: {}
+      operations:
+        order: {arguments: {id: unique}, do: "PUT /orders/{id}"}
+      rules:
+        stored: {role: db, ask: select 7, always: each order.id exactly once}
+      """;
+
+  @Test
+  void aRuleQueriesThePrimaryOfAnotherRole() throws Exception {
+    Map<String, InetSocketAddress> nodes =
+        Map.of("db1", Loopback.at(1), "db2", Loopback.at(2), "app1", Loopback.at(3));
+    Question query = new Question("stored", "each order.id exactly once", "db");
+    try (ClientFactory clients = read(SHOP).clients(nodes, Duration.ofSeconds(20))) {
+      Client client = clients.open("app1").toCompletableFuture().join();
+
+      assertThat(invoke(client, query))
+          .isInstanceOfSatisfying(
+              Outcome.Fail.class, fail -> assertThat(fail.error().code()).isEqualTo("not-leader"));
+      assertThat(invoke(client, query))
+          .isInstanceOfSatisfying(
+              Outcome.Ok.class, ok -> assertThat(ok.value()).isEqualTo(Json.array(Json.of(7))));
+      assertThat(client.redirectedTo()).contains("db2");
+    }
+  }
+
+  @Test
+  void aRulesRoleMustExistAndUnderstandItsQuery() {
+    assertThatThrownBy(() -> read(SHOP.replace("role: db", "role: dv")))
+        .hasMessageContaining("unknown role 'dv'; did you mean 'db'?");
+    assertThatThrownBy(() -> read(SHOP.replace("role: db", "role: app")))
+        .hasMessageContaining("the role 'app' has no 'jdbc'");
+    assertThatThrownBy(() -> read(BANK.replace("recovered: 10", "recovered: 10, role: db")))
+        .hasMessageContaining("this file has none");
   }
 
   @ParameterizedTest

@@ -96,7 +96,12 @@ public final class EventLoopClientHost extends ClientHost {
   /** Returns whether the clients and probes of {@code system} can run on the event loop. */
   public static boolean supports(SystemUnderTest system) {
     Roles roles = system.roles(List.of());
+    boolean queriesNeedThreads =
+        system instanceof DrivenSystem driven
+            && driven.roleQueries().targets().values().stream()
+                .anyMatch(target -> !(target.driver() instanceof HttpDriver));
     return supportsDriver(system)
+        && !queriesNeedThreads
         && roles.supporting().stream()
             .filter(Role::reportsLeader)
             .allMatch(role -> supportsDriver(system.systemOf(role.nodes().getFirst())));
@@ -134,11 +139,19 @@ public final class EventLoopClientHost extends ClientHost {
   public ClientFactory clients(Duration timeout) {
     return switch (driver) {
       case EtcdDriver unused -> new EventLoopEtcdClients(loop, clients, timeout);
-      case HttpDriver requests ->
-          requests.clients(loop, ((DrivenSystem) system).ofClientNodes(clients), timeout);
+      case HttpDriver requests -> httpClients((DrivenSystem) system, requests, timeout);
       case NoDriver none -> none.clients(clients, timeout);
       default -> throw new IllegalStateException(driver + " needs threads");
     };
+  }
+
+  private ClientFactory httpClients(DrivenSystem driven, HttpDriver requests, Duration timeout) {
+    return driven
+        .roleQueries()
+        .addTo(
+            requests.clients(loop, driven.ofClientNodes(clients), timeout),
+            clients,
+            (ofRole, nodes) -> ((HttpDriver) ofRole).clients(loop, nodes, timeout));
   }
 
   @Override

@@ -1,0 +1,128 @@
+package dev.faultline.harness.system;
+
+import dev.faultline.workloads.client.Client;
+import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.rules.NamedOperation;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queries of rules that another role answers, such as SQL on an application's database.
+ *
+ * @param targets where the queries go, by the role or node that the rules name
+ */
+public record RoleQueries(Map<String, Target> targets) {
+
+  /** For a system whose rules name no role. */
+  public static final RoleQueries NONE = new RoleQueries(Map.of());
+
+  /** Nodes that are asked in turn, and the driver that knows their queries. */
+  public record Target(List<String> nodes, SystemDriver driver) {}
+
+  /**
+   * Returns {@code workload} with clients that send these queries to their roles.
+   *
+   * @param endpoints the endpoints of all nodes
+   * @param open creates the clients of a driver for some of the endpoints
+   */
+  public <E> ClientFactory addTo(
+      ClientFactory workload,
+      Map<String, E> endpoints,
+      BiFunction<SystemDriver, Map<String, E>, ClientFactory> open) {
+    Map<String, Route> routes = new LinkedHashMap<>();
+    targets.forEach((name, target) -> {
+      Map<String, E> own = new LinkedHashMap<>(endpoints);
+      own.keySet().retainAll(target.nodes());
+      routes.put(
+          name,
+          new Route(
+              target.nodes(), open.apply(target.driver(), own), new ConcurrentSkipListMap<>()));
+    });
+    return routes.isEmpty() ? workload : new Clients(workload, routes);
+  }
+
+  private record Route(List<String> nodes, ClientFactory clients, Map<String, Integer> turns) {
+
+    /** Returns the node for the next query of {@code rule}. Its retries thus reach every node. */
+    String next(String rule) {
+      return nodes.get((turns.merge(rule, 1, Integer::sum) - 1) % nodes.size());
+    }
+  }
+
+  private record Clients(ClientFactory workload, Map<String, Route> routes)
+      implements ClientFactory {
+    @Override
+    public Set<Class<? extends Operation>> supports() {
+      return workload.supports();
+    }
+
+    @Override
+    public CompletionStage<Client> open(String node) {
+      return workload.open(node).thenApply(client -> new RoutingClient(client, routes));
+    }
+
+    @Override
+    public boolean dependsOnNode() {
+      return workload.dependsOnNode();
+    }
+
+    @Override
+    public void close() {
+      workload.close();
+      routes.values().forEach(route -> route.clients().close());
+    }
+  }
+
+  private static final class RoutingClient implements Client {
+    private final Client own;
+    private final Map<String, Route> routes;
+
+    /** The clients of other roles, by role and node. Each is opened on its first use. */
+    private final Map<String, CompletionStage<Client>> others = new ConcurrentSkipListMap<>();
+
+    private volatile @Nullable String lastAsked;
+
+    RoutingClient(Client own, Map<String, Route> routes) {
+      this.own = own;
+      this.routes = routes;
+    }
+
+    @Override
+    public CompletionStage<Outcome> invoke(Operation operation) {
+      if (!(operation instanceof NamedOperation.Question query) || query.role().isEmpty()) {
+        lastAsked = null;
+        return own.invoke(operation);
+      }
+      Route route = Objects.requireNonNull(routes.get(query.role()), query.role());
+      String node = route.next(query.name());
+      lastAsked = node;
+      return others
+          .computeIfAbsent(query.role() + " " + node, unused -> route.clients().open(node))
+          .thenCompose(client -> client.invoke(operation));
+    }
+
+    @Override
+    public Optional<String> redirectedTo() {
+      return Optional.ofNullable(lastAsked).or(own::redirectedTo);
+    }
+
+    @Override
+    public CompletionStage<Void> close() {
+      CompletionStage<Void> closed = own.close();
+      for (CompletionStage<Client> other : others.values()) {
+        closed = closed.thenAcceptBoth(other.thenCompose(Client::close), (one, two) -> {});
+      }
+      return closed;
+    }
+  }
+}
