@@ -181,13 +181,12 @@ record BreakableCluster(
         .toList();
   }
 
-  /** Containers with roles use the packet filter, which sees every connection. */
   private boolean canUseProxies() {
     ClusterKind kind = scenario.cluster().kind();
     Roles roles = roles(LinkBackend.PROXIES);
     return roles.named().isEmpty()
         ? ClusterLayout.canProxyPeers(system, kind)
-        : kind == ClusterKind.PROCESS && !roles.links().isEmpty();
+        : !roles.links().isEmpty();
   }
 
   private Roles roles(LinkBackend links) {

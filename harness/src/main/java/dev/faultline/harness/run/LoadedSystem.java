@@ -220,6 +220,10 @@ record LoadedSystem(
                 : "unknown service '" + service + "'" + NearestName.choice(service, known));
       }
     }
+    if (roles.clientNodes().isEmpty()) {
+      throw new UserError(
+          "services", "no service under 'clients' is a node; add one to --services");
+    }
     if (!known.isEmpty() && cluster.kind() != ClusterKind.DOCKER) {
       throw new UserError("cluster", "Compose services always run in containers; remove --cluster");
     }

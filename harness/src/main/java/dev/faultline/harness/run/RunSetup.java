@@ -13,6 +13,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
@@ -236,7 +237,10 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
               BreakableCluster.of(scenario, other.system(), other, false).possibleLinks());
         }
       }
-      common.sort(null);
+      // Compose services keep their preference: proxies see only the ports that they declare.
+      if (scenarios.stream().noneMatch(each -> each.system() instanceof SystemChoice.Composed)) {
+        common.sort(null);
+      }
       return common.isEmpty() ? Optional.empty() : Optional.of(cluster.choose(common));
     }
   }

@@ -100,7 +100,7 @@ record StagedStart(
     return stages.stream()
         .flatMap(stage -> stage.setup().stream())
         .map(SetupRunner::longest)
-        .reduce(readyWithin.multipliedBy(2L * stages.size()), Duration::plus);
+        .reduce(readyWithin.multipliedBy(4L * stages.size()), Duration::plus);
   }
 
   /** Runs all stages. Fails with a {@link StageException} as soon as one of them does. */
@@ -129,16 +129,24 @@ record StagedStart(
   private CompletionStage<?> run(StartStage stage) {
     SetupRunner setup = new SetupRunner(scheduler, cluster, watch);
     CompletionStage<?> done =
-        all(stage.nodes().stream().map(this::start))
+        start(stage)
             .thenCompose(unused -> orFail(stage, setup.untilUp(stage.nodes(), readyWithin)));
     for (SetupStep step : stage.setup()) {
       for (String node : step.nodes()) {
-        done = done.thenCompose(unused -> setup.run(step, node));
+        done = done.thenCompose(unused -> setup.run(step, node, () -> false));
       }
     }
     List<Role> roles =
         cluster.roles().named().stream().filter(role -> role.name().equals(stage.role())).toList();
     return done.thenCompose(unused -> orFail(stage, watch.untilReady(roles, readyWithin)));
+  }
+
+  /** Without roles, the cluster starts everything itself, including services that are not nodes. */
+  private CompletableFuture<?> start(StartStage stage) {
+    return stage.role().isEmpty() && !stage.nodes().isEmpty()
+        ? TimedCall.within(
+            scheduler, readyWithin.multipliedBy(2), "starting the nodes", cluster::startAll)
+        : all(stage.nodes().stream().map(this::start));
   }
 
   private CompletableFuture<?> start(String node) {

@@ -187,27 +187,27 @@ public record Scenario(
       return read(withServices(given, compose.nodes(UNINSPECTED)), system, Optional.of(given));
     }
     Optional<RoleLayout> roles = system.roles();
-    return read(
-        roles.isPresent() ? withRoles(given, roles.get()) : given, system, Optional.empty());
+    if (roles.isPresent() && given.text(ClusterSettings.SERVICES).isEmpty()) {
+      given = withServices(given, roles.get().nodes());
+    }
+    return read(given, system, Optional.empty());
   }
 
-  /**
-   * Sets the nodes to those of the roles. A number of clients per node counts client nodes only.
-   */
-  private static GivenOptions withRoles(GivenOptions given, RoleLayout roles) {
-    GivenOptions named =
-        given.text(ClusterSettings.SERVICES).isEmpty() ? withServices(given, roles.nodes()) : given;
+  /** Makes a number of clients per node, such as {@code 4n}, count only nodes that get clients. */
+  private static GivenOptions withClientsPerClientNode(GivenOptions given, SystemChoice system) {
+    List<String> nodes = ClusterSettings.SERVICES.read(given);
     String clients = given.given(LoadSettings.CONCURRENCY).text();
-    if (!clients.matches("[1-9]\\d?n")) {
-      return named;
+    if (nodes.isEmpty() || !clients.matches("[1-9]\\d?n")) {
+      return given;
     }
     int perNode = Integer.parseInt(clients.substring(0, clients.length() - 1));
-    return named.with(LoadSettings.CONCURRENCY, "" + perNode * roles.clientNodes().size());
+    return given.with(
+        LoadSettings.CONCURRENCY, "" + perNode * Math.max(1, system.clientNodes(nodes).size()));
   }
 
   /** Returns the nodes that the workload's clients connect to. */
   public List<String> clientNodes() {
-    return system.roles().map(RoleLayout::clientNodes).orElseGet(() -> cluster().nodeNames());
+    return system.clientNodes(cluster().nodeNames());
   }
 
   /**
@@ -228,7 +228,8 @@ public record Scenario(
   }
 
   private static Scenario read(
-      GivenOptions given, SystemChoice system, Optional<GivenOptions> provisional) {
+      GivenOptions options, SystemChoice system, Optional<GivenOptions> provisional) {
+    GivenOptions given = withClientsPerClientNode(options, system);
     Map<String, Object> values = new HashMap<>();
     for (ScenarioKey<?> key : KEYS) {
       values.put(key.word(), key.read(given));

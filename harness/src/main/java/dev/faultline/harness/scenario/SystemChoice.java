@@ -7,6 +7,7 @@ import dev.faultline.harness.system.file.RoleLayout;
 import dev.faultline.harness.system.file.SystemFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -42,6 +43,13 @@ public sealed interface SystemChoice {
     } catch (IOException unused) {
       return Optional.empty();
     }
+  }
+
+  /** Returns those of the cluster's {@code nodes} that the workload's clients connect to. */
+  default List<String> clientNodes(List<String> nodes) {
+    return this instanceof Composed(ComposeFile compose)
+        ? compose.clientNodes(nodes)
+        : roles().map(RoleLayout::clientNodes).orElse(nodes);
   }
 
   /** A name to look up through {@link java.util.ServiceLoader}, such as {@code raft}. */

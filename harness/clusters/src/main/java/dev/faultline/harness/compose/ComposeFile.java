@@ -7,6 +7,7 @@ import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -22,6 +23,7 @@ import java.util.Set;
  * @param path the file
  * @param name the name of the system
  * @param services the containers by name, in file order, excluding those of inactive profiles
+ * @param groups the services that these containers are replicas of
  * @param settings the {@code x-faultline} section, which uses the keys of a system file
  * @param warnings messages about settings that have no effect
  */
@@ -29,6 +31,7 @@ public record ComposeFile(
     Path path,
     String name,
     Map<String, Service> services,
+    List<ServiceGroup> groups,
     YamlNode.Mapping settings,
     List<String> warnings) {
 
@@ -41,6 +44,7 @@ public record ComposeFile(
   private static final String SERVICES = "services";
   private static final String EXTENSION = "x-faultline";
   private static final String SETUP_COMPLETE = "setup-complete";
+  private static final String CLIENTS = "clients";
   private static final String PROJECT = "COMPOSE_PROJECT_NAME";
   private static final String PROFILES = "COMPOSE_PROFILES";
 
@@ -115,11 +119,17 @@ public record ComposeFile(
             new SecretReader(content, variables, volumes, warnings),
             ports(settings),
             warnings);
+    List<ServiceGroup> groups = new ArrayList<>();
     Map<String, Service> services =
-        services(content, new ServiceDefinitions(file, content, variables), reader);
+        services(content, new ServiceDefinitions(file, content, variables), reader, groups);
     networks.warnOfUnusedSubnets();
     return new ComposeFile(
-        file, project.isEmpty() ? "services" : project, services, settings, warnings.lines());
+        file,
+        project.isEmpty() ? "services" : project,
+        services,
+        groups,
+        settings,
+        warnings.lines());
   }
 
   private static String project(YamlNode.Mapping content, Path directory, Variables variables) {
@@ -132,8 +142,12 @@ public record ComposeFile(
         .replaceAll("[^a-z0-9_-]|^[^a-z0-9]+", "");
   }
 
+  /** Returns the containers of the active services, and adds these services to {@code groups}. */
   private static Map<String, Service> services(
-      YamlNode.Mapping content, ServiceDefinitions definitions, ServiceReader reader)
+      YamlNode.Mapping content,
+      ServiceDefinitions definitions,
+      ServiceReader reader,
+      List<ServiceGroup> groups)
       throws IOException {
     Map<String, YamlNode.Mapping> active = new LinkedHashMap<>();
     Map<String, List<String>> containers = new LinkedHashMap<>();
@@ -153,12 +167,20 @@ public record ComposeFile(
         inactive.add(name);
       }
     }
+    Set<String> clients = clients(content.within(EXTENSION, List.of()), active.keySet());
     Dependencies dependencies = new Dependencies(containers, inactive, reader.warnings());
     Map<String, Service> services = new LinkedHashMap<>();
     for (Map.Entry<String, YamlNode.Mapping> entry : active.entrySet()) {
       YamlNode.Mapping config = entry.getValue();
-      for (Service service :
-          reader.read(entry.getKey(), config, dependencies.of(entry.getKey(), config))) {
+      String name = entry.getKey();
+      boolean hasClients = clients.contains(name);
+      groups.add(
+          new ServiceGroup(
+              name,
+              containers.getOrDefault(name, List.of()),
+              ServiceReader.tcpPorts(config),
+              hasClients));
+      for (Service service : reader.read(name, config, dependencies.of(name, config), hasClients)) {
         if (services.put(service.name(), service) != null) {
           throw config.wrong(
               "'" + service.name() + "' names both a service and a replica; rename the service");
@@ -177,6 +199,19 @@ public record ComposeFile(
       }
     });
     return services;
+  }
+
+  /** Returns the services that get clients: those that the file names, or else all. */
+  private static Set<String> clients(YamlNode.Mapping settings, Set<String> services) {
+    Set<String> named = new LinkedHashSet<>();
+    for (YamlNode.Text name : settings.list(CLIENTS)) {
+      if (!services.contains(name.value())) {
+        throw name.wrong(
+            "unknown service '" + name.value() + "'" + NearestName.choice(name.value(), services));
+      }
+      named.add(name.value());
+    }
+    return named.isEmpty() ? services : named;
   }
 
   private static Path directory(Path file) {
@@ -233,12 +268,19 @@ public record ComposeFile(
   /** Returns the services as one system under test. */
   public ComposedSystem system(ClassLoader loader) throws IOException {
     Map<String, YamlNode.Entry> systemKeys = new LinkedHashMap<>(settings.entries());
-    systemKeys.remove(SETUP_COMPLETE);
+    systemKeys.keySet().removeAll(List.of(SETUP_COMPLETE, CLIENTS));
     return new ComposedSystem(
         SystemFile.spokenTo(path, name, new YamlNode.Mapping(settings.where(), systemKeys), loader),
+        SystemFile.spokenTo(path, name, new YamlNode.Mapping(settings.where(), Map.of()), loader),
         services,
+        groups,
         settings.value(SETUP_COMPLETE).map(ContainerSettings::isOn),
         warnings);
+  }
+
+  /** Returns those of {@code nodes} that the workload's clients connect to. */
+  public List<String> clientNodes(List<String> nodes) {
+    return ComposedSystem.clientNodes(groups, nodes);
   }
 
   /** Returns whether the file configures how Faultline's clients talk to the nodes. */

@@ -2,39 +2,50 @@ package dev.faultline.harness.compose;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.UserError;
-import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.harness.system.StartStage;
+import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.Workload;
-import dev.faultline.workloads.client.ClientFactory;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /**
  * A system under test whose containers are defined by a Compose file.
  *
  * @param delegate supplies the clients and probes for the nodes, as far as the file configures them
- * @param services the services by name, in file order
+ * @param supporting supplies the probes for the nodes that get no clients
+ * @param services the containers by name, in file order
+ * @param groups the services that these containers are replicas of
  * @param awaitsSetup the file's {@code setup-complete} key, if it has one
  * @param warnings messages about settings in the file that have no effect
  */
 public record ComposedSystem(
-    SystemUnderTest delegate,
+    DrivenSystem delegate,
+    DrivenSystem supporting,
     Map<String, Service> services,
+    List<ServiceGroup> groups,
     Optional<Boolean> awaitsSetup,
     List<String> warnings)
-    implements SystemUnderTest {
+    implements DrivenSystem {
 
   /**
    * Returns whether a service will report {@code setup_complete}. Blocks.
@@ -95,6 +106,73 @@ public record ComposedSystem(
   }
 
   @Override
+  public SystemDriver driver() {
+    return delegate.driver();
+  }
+
+  @Override
+  public DrivenSystem with(SystemDriver other) {
+    return withDelegate(delegate.with(other));
+  }
+
+  private ComposedSystem withDelegate(DrivenSystem other) {
+    return new ComposedSystem(other, supporting, services, groups, awaitsSetup, warnings);
+  }
+
+  /** Returns the service of which {@code container} is a replica. */
+  public ServiceGroup groupOf(String container) {
+    return groups.stream()
+        .filter(group -> group.containers().contains(container))
+        .findFirst()
+        .orElseThrow(() -> new IllegalArgumentException("there is no service " + container));
+  }
+
+  static List<String> clientNodes(List<ServiceGroup> groups, List<String> nodes) {
+    return nodes.stream()
+        .filter(node ->
+            groups.stream()
+                .noneMatch(group -> !group.hasClients() && group.containers().contains(node)))
+        .toList();
+  }
+
+  /** Each service is a role, which uses the services that it depends on. */
+  @Override
+  public Roles roles(List<String> nodes) {
+    List<String> clients = clientNodes(groups, nodes);
+    List<Role> roles = new ArrayList<>();
+    for (ServiceGroup group : groups) {
+      List<String> replicas = group.containers().stream().filter(nodes::contains).toList();
+      if (!replicas.isEmpty()) {
+        Set<String> dependencies =
+            Objects.requireNonNull(services.get(replicas.getFirst())).startsAfter().keySet();
+        List<String> uses =
+            Stream.concat(replicas.stream(), dependencies.stream())
+                .filter(nodes::contains)
+                .map(node -> groupOf(node).target())
+                .distinct()
+                .toList();
+        boolean reportsLeader = replicas.equals(clients) && reportsStatus();
+        List<String> faults =
+            group.hasClients() ? faults().stream().map(FaultProvider::name).toList() : List.of();
+        roles.add(new Role(group.target(), replicas, uses, reportsLeader, faults));
+      }
+    }
+    return new Roles(nodes, roles, clients, true);
+  }
+
+  @Override
+  public SystemUnderTest systemOf(String node) {
+    return groupOf(node).hasClients() ? this : withDelegate(supporting);
+  }
+
+  /** The setup steps run for the nodes that get clients, once all services have been started. */
+  @Override
+  public List<StartStage> startStages(List<String> nodes) {
+    List<String> clients = clientNodes(groups, nodes);
+    return clients.isEmpty() ? List.of() : delegate.startStages(clients);
+  }
+
+  @Override
   public PeerRouting peerRouting() {
     return PeerRouting.DIRECT;
   }
@@ -125,18 +203,8 @@ public record ComposedSystem(
   }
 
   @Override
-  public boolean reportsStatus() {
-    return delegate.reportsStatus();
-  }
-
-  @Override
-  public StatusProbe statusProbe(Map<String, InetSocketAddress> endpoints) {
-    return delegate.statusProbe(endpoints);
-  }
-
-  @Override
   public Optional<String> version(Map<String, InetSocketAddress> endpoints) throws Exception {
-    return delegate.version(endpoints);
+    return delegate.version(ofClientNodes(endpoints));
   }
 
   /**
@@ -155,21 +223,6 @@ public record ComposedSystem(
   public CompletionStage<Long> probePeer(
       InetSocketAddress address, int payloadBytes, Duration timeout) {
     return delegate.probePeer(address, payloadBytes, timeout);
-  }
-
-  @Override
-  public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
-    return delegate.clients(endpoints, timeout);
-  }
-
-  @Override
-  public ClientFactory clientsOf(Map<String, ClientEndpoint> endpoints, Duration timeout) {
-    return delegate.clientsOf(endpoints, timeout);
-  }
-
-  @Override
-  public String adviceOnStart() {
-    return delegate.adviceOnStart();
   }
 
   @Override

@@ -31,7 +31,7 @@ record ServiceReader(
     NetworkReader networks,
     MountReader volumes,
     SecretReader secrets,
-    Map<String, Integer> ports,
+    Map<String, Integer> clientPorts,
     Warnings warnings) {
 
   private static final Pattern PORT = Pattern.compile("(?:.*:)?(\\d{1,5})(?:-\\d+)?(?:/(\\w+))?");
@@ -55,8 +55,10 @@ record ServiceReader(
    * Returns one container for each replica of the service.
    *
    * @param startsAfter the containers that it depends on
+   * @param hasClients whether the ports under {@code x-faultline} apply to it
    */
-  List<Service> read(String name, YamlNode.Mapping config, Map<String, Milestone> startsAfter)
+  List<Service> read(
+      String name, YamlNode.Mapping config, Map<String, Milestone> startsAfter, boolean hasClients)
       throws IOException {
     ComposeKeys.check(config, warnings);
     Optional<YamlNode.Text> reference = config.text("image");
@@ -70,7 +72,8 @@ record ServiceReader(
     }
     List<ServiceFile> files = new ArrayList<>();
     secrets.read(config, isolation, mounts, files);
-    int client = ports.getOrDefault("client", firstPort(config));
+    Map<String, Integer> ports = hasClients ? clientPorts : Map.of();
+    int client = ports.getOrDefault("client", tcpPorts(config).stream().findFirst().orElse(0));
     ContainerImage image =
         new ContainerImage(
             reference.map(YamlNode.Text::value).orElse(project + "-" + name),
@@ -217,7 +220,8 @@ record ServiceReader(
    * Returns the container port of the first TCP entry in {@code ports} or {@code expose}, or 0 if
    * there is none.
    */
-  private static int firstPort(YamlNode.Mapping config) {
+  static List<Integer> tcpPorts(YamlNode.Mapping config) {
+    List<Integer> ports = new ArrayList<>();
     List<YamlNode> open = new ArrayList<>(items(config.value("ports")));
     open.addAll(items(config.value("expose")));
     for (YamlNode port : open) {
@@ -231,9 +235,9 @@ record ServiceReader(
         throw port.wrong("'" + written + "' is not a valid port; write it like 2379 or 12379:2379");
       }
       if (parts.group(2) == null || parts.group(2).equalsIgnoreCase("tcp")) {
-        return Integer.parseInt(parts.group(1));
+        ports.add(Integer.parseInt(parts.group(1)));
       }
     }
-    return 0;
+    return ports;
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Iterables;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterEvents;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.commands.CommandRunner;
@@ -29,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -59,6 +61,10 @@ final class DockerInfrastructure implements Closeable {
   final ClusterDisks disks;
   final RunMounts mounts;
   final Map<String, Pod> pods = new LinkedHashMap<>();
+
+  /** The nodes whose pods are disconnected from the network. */
+  final Set<String> unplugged = ConcurrentHashMap.newKeySet();
+
   private final RunLedger ledger;
   private final Ports ports;
   private final ExecutorService workers =
@@ -248,7 +254,8 @@ final class DockerInfrastructure implements Closeable {
     return error;
   }
 
-  ClusterLinks links(ClusterLayout layout) throws IOException, EnvironmentException {
+  ClusterLinks links(ClusterLayout layout, ClusterEvents events)
+      throws IOException, EnvironmentException {
     return switch (layout.links()) {
       case PACKETS -> {
         PacketFilter filter = PacketFilter.install(engine.client(), ledger.id(), pods);
@@ -257,8 +264,14 @@ final class DockerInfrastructure implements Closeable {
         yield new FilteredLinks(filter, pods, workers, cleanExits::faultInjected);
       }
       case PROXIES ->
-          GatewayLinks.create(
-              layout.system(), pods, pods.values().iterator().next().peerPort(), layout.linkSeed());
+          !layout.roles(ClusterKind.DOCKER).named().isEmpty()
+              ? RedirectedLinks.create(
+                  layout, this, warning -> events.progress("warning: " + warning))
+              : GatewayLinks.create(
+                  layout.system(),
+                  pods,
+                  pods.values().iterator().next().peerPort(),
+                  layout.linkSeed());
       case DIRECT, SIMULATED ->
           throw new IllegalArgumentException("containers have a packet filter or proxies");
     };

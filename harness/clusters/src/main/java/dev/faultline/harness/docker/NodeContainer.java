@@ -595,6 +595,7 @@ final class NodeContainer implements ClusterNode {
   public void unplug() {
     infrastructure.cleanExits.faultInjected();
     pod.unplug();
+    infrastructure.unplugged.add(node);
   }
 
   /**
@@ -604,6 +605,7 @@ final class NodeContainer implements ClusterNode {
   @Override
   public void plugIn() {
     pod.plugIn();
+    infrastructure.unplugged.remove(node);
     try {
       pod.cleanse(service().image().clientPort(), CLEANSE_WITHIN);
     } catch (IOException unused) {

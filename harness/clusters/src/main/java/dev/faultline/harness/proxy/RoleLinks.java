@@ -2,12 +2,10 @@ package dev.faultline.harness.proxy;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Maps;
-import dev.faultline.harness.Loopback;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.cluster.DirectLinks;
-import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
@@ -15,38 +13,29 @@ import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
  * The links of local processes that have roles. The peers within a role are connected as in a
- * cluster of that role alone. A connection to the client port of a role passes through a proxy for
- * its pair of nodes, and both of its directions are subject to faults. Thread-safe.
- *
- * <p>Such a link is not probed at the client port, whose protocol is unknown and whose server would
- * log the probe as an error. Each link has a second proxy with the same toxics, which leads to the
- * HTTP API of the proxy server.
+ * cluster of that role alone. A connection to the client port of another role passes through a
+ * proxy for its pair of nodes. Thread-safe.
  */
 public final class RoleLinks implements ClusterLinks {
 
-  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
-  private static final HealthCheck PROBE = HealthCheck.http("/");
-
   private final Roles roles;
   private final Map<String, ClusterLinks> withinRoles = new LinkedHashMap<>();
-  private final LinkProxies between;
+  private final ConnectionProxies between;
   private final Map<Link, InetSocketAddress> toClientPorts = new LinkedHashMap<>();
-  private final Map<Link, InetSocketAddress> toProbes = new LinkedHashMap<>();
 
-  private RoleLinks(Roles roles, LinkProxies between) {
+  private RoleLinks(Roles roles, String host, long seed) throws IOException {
     this.roles = roles;
-    this.between = between;
+    this.between = ConnectionProxies.start(linksBetweenRoles(), host, seed);
   }
 
   /**
@@ -65,11 +54,9 @@ public final class RoleLinks implements ClusterLinks {
       String host)
       throws IOException {
     long seed = layout.linkSeed();
-    ToxiproxyServer server = ToxiproxyServer.start(seed);
-    RoleLinks links =
-        new RoleLinks(layout.roles(ClusterKind.PROCESS), new LinkProxies(server, host, true, seed));
+    RoleLinks links = new RoleLinks(layout.roles(ClusterKind.PROCESS), host, seed);
     try {
-      links.connectRoles(clients, Loopback.at(server.port()));
+      links.connectRoles(clients);
       for (Role role : links.roles.all()) {
         SystemUnderTest system = layout.system().systemOf(role.nodes().getFirst());
         Map<String, InetSocketAddress> ofRole = Maps.filterKeys(peers, role.nodes()::contains);
@@ -90,18 +77,17 @@ public final class RoleLinks implements ClusterLinks {
     }
   }
 
-  private void connectRoles(Map<String, InetSocketAddress> clients, InetSocketAddress responder)
-      throws IOException {
-    Map<Link, InetSocketAddress> upstreams = new LinkedHashMap<>();
-    for (Link link : roles.links()) {
-      if (!isWithinRole(link)
-          && roles.of(link.from()).uses().contains(roles.of(link.to()).name())) {
-        upstreams.put(link, Objects.requireNonNull(clients.get(link.to())));
+  private List<Link> linksBetweenRoles() {
+    return roles.links().stream().filter(link -> !isWithinRole(link)).toList();
+  }
+
+  private void connectRoles(Map<String, InetSocketAddress> clients) throws IOException {
+    for (Link link : linksBetweenRoles()) {
+      if (roles.of(link.from()).uses().contains(roles.of(link.to()).name())) {
+        toClientPorts.put(
+            link, between.forward(link, Objects.requireNonNull(clients.get(link.to()))));
       }
     }
-    toClientPorts.putAll(between.create("client", upstreams, Map.of()));
-    toProbes.putAll(
-        between.create("probe", Maps.toMap(upstreams.keySet(), unused -> responder), Map.of()));
   }
 
   private boolean isWithinRole(Link link) {
@@ -148,13 +134,9 @@ public final class RoleLinks implements ClusterLinks {
 
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
-    if (isWithinRole(link)) {
-      return within(link.from()).probe(link, payloadBytes);
-    }
-    InetSocketAddress proxy = toProbes.get(toProbes.containsKey(link) ? link : link.reverse());
-    return proxy == null
-        ? CompletableFuture.failedFuture(new IllegalArgumentException(link + " has no proxy"))
-        : PROBE.probe(proxy, payloadBytes, PROBE_TIMEOUT);
+    return isWithinRole(link)
+        ? within(link.from()).probe(link, payloadBytes)
+        : between.probe(link, payloadBytes);
   }
 
   @Override

@@ -51,13 +51,14 @@ public record ClusterLayout(
   }
 
   /**
-   * Returns the roles of a cluster, with the links that its faults can affect. Proxies exist only
-   * for the client addresses that a role is given, and between peers whose routing allows them.
+   * Returns the roles of a cluster, with the links that its faults can affect. Between processes,
+   * proxies exist only for the client addresses that a role is given, and between peers whose
+   * routing allows them.
    */
   public static Roles rolesOf(
       SystemUnderTest system, List<String> nodes, ClusterKind kind, LinkBackend links) {
     Roles roles = system.roles(nodes);
-    if (links != LinkBackend.PROXIES || roles.named().isEmpty()) {
+    if (links != LinkBackend.PROXIES || kind != ClusterKind.PROCESS || roles.named().isEmpty()) {
       return roles;
     }
     List<Role> proxied =

@@ -1,0 +1,22 @@
+package dev.faultline.harness.compose;
+
+import dev.faultline.nemeses.fault.FaultSpec;
+import java.util.List;
+
+/**
+ * One service of a Compose file, which is a role of the system.
+ *
+ * @param containers the names of its replicas
+ * @param ports the TCP ports that its definition declares
+ * @param hasClients whether the workload's clients connect to it
+ */
+public record ServiceGroup(
+    String name, List<String> containers, List<Integer> ports, boolean hasClients) {
+
+  /** Returns the name by which faults target it, which must differ from those of variants. */
+  String target() {
+    return FaultSpec.names().stream().anyMatch(fault -> fault.endsWith(":" + name))
+        ? name + "-service"
+        : name;
+  }
+}
