@@ -3,6 +3,7 @@ package dev.faultline.results;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
+import java.util.List;
 
 /**
  * Describes a fault and its target nodes, as in {@code n1 paused} or {@code n4 cut off from the
@@ -10,7 +11,19 @@ import dev.faultline.results.text.ScreenText;
  */
 public final class FaultDescription {
 
+  /** In a fault's detail, precedes the nodes at the other end of the links that it affects. */
+  public static final String OTHER_END = "; other end ";
+
   private FaultDescription() {}
+
+  /** Returns the nodes at the other end of a fault's links; empty if that is any node. */
+  static List<String> otherEnd(FaultWindow fault) {
+    int at = fault.detail().indexOf(OTHER_END);
+    return at < 0
+        ? List.of()
+        : List.of(
+            fault.detail().substring(at + OTHER_END.length()).replaceFirst(": .*", "").split(", "));
+  }
 
   /** Formats a count of faults of one kind: {@code 1 kill}, {@code 3 slow links}. */
   static String counted(long number, String kind) {
@@ -47,19 +60,21 @@ public final class FaultDescription {
     if (!change.isEmpty()) {
       return change.formatted(nodes);
     }
+    String others = ScreenText.listed(otherEnd(fault));
+    String links = others.isEmpty() ? nodes : nodes + " with " + others;
     return switch (fault.fault()) {
       case "kill" -> nodes + " killed";
       case "pause" -> nodes + " paused";
       case "disconnect" -> nodes + " disconnected from the network";
       case "member" -> nodes + " removed from the cluster";
-      case "slow" -> "slow links of " + nodes;
-      case "lossy" -> "lossy links of " + nodes;
-      case "reset" -> "connections of " + nodes + " reset repeatedly";
-      case "bandwidth" -> "limited bandwidth on the links of " + nodes;
-      case "slice" -> "traffic of " + nodes + " split into small pieces";
+      case "slow" -> "slow links of " + links;
+      case "lossy" -> "lossy links of " + links;
+      case "reset" -> "connections of " + links + " reset repeatedly";
+      case "bandwidth" -> "limited bandwidth on the links of " + links;
+      case "slice" -> "traffic of " + links + " split into small pieces";
       case "clock" -> "clocks of " + nodes + " " + fault.detail().replaceFirst("^.*: ", "");
       case "disk" -> disk(fault, nodes);
-      case "partition" -> partition(fault, nodes);
+      case "partition" -> partition(fault, nodes, others.isEmpty() ? "the others" : others);
       // The detail of a custom fault may only list its nodes.
       default ->
           fault.detail().equals(shape(fault) + " " + String.join(", ", fault.targets()))
@@ -111,10 +126,10 @@ public final class FaultDescription {
     };
   }
 
-  private static String partition(FaultWindow fault, String nodes) {
+  private static String partition(FaultWindow fault, String nodes, String others) {
     return switch (shape(fault)) {
-      case "isolate-one", "isolate-leader", "halves", "majority-minority" ->
-          nodes + " cut off from the others";
+      case "isolate-one", "isolate-leader", "halves", "majority-minority", "one", "leader", "all" ->
+          nodes + " cut off from " + others;
       case "mute", "mute-leader" -> "messages from " + nodes + " lost";
       case "deaf", "deaf-leader" -> "messages to " + nodes + " lost";
       case "drop-out" -> "packets from " + nodes + " dropped";

@@ -102,10 +102,12 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     Act start =
         new Act(
             "start",
-            () ->
-                runner.wipesOnRestart && observed == NodeCondition.DOWN
-                    ? cluster.startEmpty(node)
-                    : cluster.start(node),
+            () -> {
+              runner.onRestart.accept(node);
+              return runner.wipesOnRestart && observed == NodeCondition.DOWN
+                  ? cluster.startEmpty(node)
+                  : cluster.start(node);
+            },
             () -> runner.restarted(node));
     return switch (wanted) {
       case DOWN, EXITED, ABSENT -> List.of(kill);
@@ -127,6 +129,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
             () -> cluster.join(node),
             () -> {
               left = false;
+              runner.onRestart.accept(node);
               runner.restarted(node);
             });
     // A node whose removal was refused may be down or paused by another fault.

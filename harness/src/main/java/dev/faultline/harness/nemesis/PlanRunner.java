@@ -9,6 +9,7 @@ import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -84,7 +85,7 @@ public final class PlanRunner {
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActs = List.of();
   private boolean stopped;
-  private Consumer<String> onRestart = node -> {};
+  Consumer<String> onRestart = node -> {};
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
   /** Creates a runner for a plan that has only built-in faults. */
@@ -131,7 +132,7 @@ public final class PlanRunner {
     return restarts;
   }
 
-  /** Sets the listener that is called on the loop with each node that has been restarted. */
+  /** Sets the listener that is called on the loop with each node that is about to restart. */
   public void onRestart(Consumer<String> listener) {
     onRestart = listener;
   }
@@ -183,6 +184,11 @@ public final class PlanRunner {
     } else {
       loop.after(EFFECT_LOOKED_FOR_EVERY, () -> awaitEffect(run, deadlineNanos, known));
     }
+  }
+
+  /** Returns the faults that are active. Must be called on the loop. */
+  public ActiveFaults activeFaults() {
+    return reconciler.faults();
   }
 
   /** Returns the current record of every step, in plan order. Must be called on the loop. */
@@ -303,7 +309,6 @@ public final class PlanRunner {
   void restarted(String node) {
     unheard.add(node);
     restarts.restarted(node);
-    onRestart.accept(node);
 
     observed(new Trigger.NodeRestarted(node));
   }

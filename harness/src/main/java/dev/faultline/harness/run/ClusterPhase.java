@@ -175,6 +175,9 @@ record ClusterPhase(
       others.removeAll(cluster.nodes());
       recorder.record(NemesisEvents.supportingServices(clock.nowNanos(), others));
     }
+    if (!cluster.roles().supporting().isEmpty()) {
+      recorder.record(NemesisEvents.roles(clock.nowNanos(), cluster.roles()));
+    }
     RunLifecycle life =
         new RunLifecycle(
             request,

@@ -10,8 +10,14 @@ import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.Restarts;
 import dev.faultline.nemeses.Damage;
+import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.FaultScope;
+import dev.faultline.nemeses.fault.PartitionShape;
+import dev.faultline.results.FaultDescription;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -44,6 +50,7 @@ final class FaultReporter implements FaultLog {
   private final Consumer<String> ledger;
   private final Consumer<String> screen;
   private final Listener listener;
+  private final Roles roles;
   private final HaltedNodes halted = new HaltedNodes();
   private final Map<String, String> active = new LinkedHashMap<>();
   private final Map<String, Long> placed = new HashMap<>();
@@ -55,7 +62,9 @@ final class FaultReporter implements FaultLog {
       Recorder recorder,
       Consumer<String> ledger,
       Consumer<String> screen,
-      Listener listener) {
+      Listener listener,
+      Roles roles) {
+    this.roles = roles;
     this.scheduler = scheduler;
     this.recorder = recorder;
     this.ledger = ledger;
@@ -198,9 +207,24 @@ final class FaultReporter implements FaultLog {
     return fault.detail().isEmpty() ? "" : " (" + fault.detail() + ")";
   }
 
-  private static String detail(FaultRecord fault) {
+  /** Returns the part of a fault's detail that names the other end of its links, if it has one. */
+  private String otherEnd(FaultRecord fault) {
+    if (fault.fault().target().isEmpty()) {
+      return "";
+    }
+    FaultScope scope = FaultScope.of(fault.fault().spec(), roles);
+    List<String> others = new ArrayList<>(scope.others());
+    if (fault.fault().variant() instanceof PartitionShape) {
+      others.addAll(scope.nodes());
+      others.removeAll(fault.targets());
+    }
+    return others.isEmpty() ? "" : FaultDescription.OTHER_END + String.join(", ", others);
+  }
+
+  private String detail(FaultRecord fault) {
     String degree = fault.fault().degree();
     return (fault.fault().variant().word() + " " + String.join(", ", fault.targets())).strip()
+        + otherEnd(fault)
         + (degree.isEmpty() ? "" : ": " + degree);
   }
 }

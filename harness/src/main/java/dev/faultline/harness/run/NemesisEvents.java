@@ -9,7 +9,9 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.nemeses.Damage;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.results.FaultCoverage;
+import dev.faultline.results.NodeRole;
 import dev.faultline.results.WallReading;
 import java.time.Instant;
 import java.util.List;
@@ -47,6 +49,16 @@ public final class NemesisEvents {
         timeNanos,
         FaultCoverage.SUPPORTING_SERVICES,
         new Json.Array(services.stream().map(Json::of).toList()));
+  }
+
+  /** Returns an event that lists the roles of the nodes. */
+  static Event roles(long timeNanos, Roles roles) {
+    List<Json> all =
+        roles.all().stream()
+            .map(role ->
+                new NodeRole(role.name(), role.nodes(), !roles.supporting().contains(role)).json())
+            .toList();
+    return event(timeNanos, NodeRole.FUNCTION, new Json.Array(all));
   }
 
   /** Returns an event that maps a time in the history to wall-clock time. */

@@ -77,10 +77,7 @@ final class RestartSetup {
     var unused =
         runner
             .untilUp(List.of(node), patience)
-            .thenCompose(up ->
-                result.isDone()
-                    ? result
-                    : runner.run(left.getFirst(), node).thenApply(done -> Optional.<String>empty()))
+            .thenCompose(up -> runner.run(left.getFirst(), node, result::isDone))
             .whenComplete((done, failure) -> {
               if (failure == null) {
                 run(node, left.subList(1, left.size()), result);

@@ -79,6 +79,7 @@ final class RunLifecycle {
   private final FaultReporter faults;
   private final PlanRunner nemesis;
   private final RestartSetup setup;
+  private final Supervisor supervisor;
 
   /** The test commands that replace the clients; null if the run uses clients. */
   private final @Nullable CommandLoad commands;
@@ -133,7 +134,12 @@ final class RunLifecycle {
             request.workload().probe());
     this.faults =
         new FaultReporter(
-            scheduler, this.recorder, environment::note, this::announce, new Faults());
+            scheduler,
+            this.recorder,
+            environment::note,
+            this::announce,
+            new Faults(),
+            cluster.roles());
     this.load =
         new ClientLoad(
             request,
@@ -152,7 +158,15 @@ final class RunLifecycle {
         new PlanRunner(
             scheduler, cluster, customFaults, request.plan(), faults, request.restartSettings());
     this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, watch));
-    nemesis.onRestart(setup::restarted);
+    this.supervisor =
+        new Supervisor(
+            request.startStages(),
+            scheduler,
+            cluster,
+            watch,
+            nemesis::activeFaults,
+            this::announce);
+    nemesis.onRestart(this::restarting);
     this.commands =
         CommandsWorkload.NAME.equals(request.workload().name())
             ? new CommandLoad(
@@ -236,8 +250,13 @@ final class RunLifecycle {
   void powerFailed(List<String> nodes) {
     if (!over) {
       recorder.record(NemesisEvents.powerFailed(scheduler.nowNanos(), nodes));
-      nodes.forEach(setup::restarted);
+      nodes.forEach(this::restarting);
     }
+  }
+
+  private void restarting(String node) {
+    supervisor.restarting(node);
+    setup.restarted(node);
   }
 
   /**

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
 /**
@@ -74,16 +76,20 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
    * Runs {@code step} for {@code node}, with a growing delay between its attempts. A step that
    * timed out is not attempted again. Fails with a {@link StagedStart.StageException}.
    */
-  CompletionStage<?> run(SetupStep step, String node) {
-    return attempt(step, node, 1, FIRST_DELAY);
+  CompletionStage<?> run(SetupStep step, String node, BooleanSupplier isCancelled) {
+    return attempt(step, node, isCancelled, 1, FIRST_DELAY);
   }
 
   private CompletionStage<Boolean> attempt(
-      SetupStep step, String node, int number, Duration delay) {
+      SetupStep step, String node, BooleanSupplier isCancelled, int number, Duration delay) {
+    if (isCancelled.getAsBoolean() || watch.isAbandoned()) {
+      return CompletableFuture.failedFuture(
+          new CancellationException("the step is no longer needed"));
+    }
     return once(step, node)
         .exceptionallyCompose(failure -> {
           boolean timedOut = isTimeout(failure);
-          if (timedOut || number == step.attempts() || watch.isAbandoned()) {
+          if (timedOut || number == step.attempts()) {
             String how =
                 timedOut
                     ? "did not finish within its timeout of " + HumanDuration.format(step.timeout())
@@ -95,7 +101,8 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
                 false);
           }
           Duration next = Comparators.min(delay.multipliedBy(2), MAX_DELAY);
-          return after(delay).thenCompose(unused -> attempt(step, node, number + 1, next));
+          return after(delay)
+              .thenCompose(unused -> attempt(step, node, isCancelled, number + 1, next));
         });
   }
 
@@ -104,8 +111,7 @@ record SetupRunner(Scheduler scheduler, ManagedCluster cluster, ClusterWatch wat
     return cause instanceof TimeoutException || cause instanceof HttpTimeoutException;
   }
 
-  /** Completes on the scheduler after {@code delay}. */
-  CompletionStage<Boolean> after(Duration delay) {
+  private CompletionStage<Boolean> after(Duration delay) {
     CompletableFuture<Boolean> elapsed = new CompletableFuture<>();
     scheduler.after(delay.toNanos(), () -> elapsed.complete(true));
     return elapsed;

@@ -15,6 +15,7 @@ import dev.faultline.harness.nemesis.PlanRunner;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultGenerator;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -65,8 +66,10 @@ public final class StandingCluster implements AutoCloseable {
   private final FaultReporter log;
   private final CustomFaults own;
   private final RestartSetup setup;
+  private final Supervisor supervisor;
+  private final ClusterWatch restartWatch;
   private final FaultGenerator drawer;
-  private PlanRunner nemesis;
+  private volatile PlanRunner nemesis;
   private int strikes;
 
   private StandingCluster(RunRequest request, Recorder recorder)
@@ -94,7 +97,8 @@ public final class StandingCluster implements AutoCloseable {
             recorder,
             environment::note,
             unused -> {},
-            FaultReporter.Listener.NONE);
+            FaultReporter.Listener.NONE,
+            cluster.roles());
     this.own = request.customFaults(environment.scheduler(), cluster, environment::note);
     // These need a plan: its run decides which nodes may refuse to start.
     Set<Capability> capabilities = new TreeSet<>(cluster.capabilities());
@@ -106,10 +110,16 @@ public final class StandingCluster implements AutoCloseable {
             cluster.nodes(),
             new SupportedFaults(cluster.roles(), capabilities, own.offers()));
     Scheduler scheduler = environment.scheduler();
-    this.setup =
-        new RestartSetup(
-            request, new SetupRunner(scheduler, cluster, new ClusterWatch(scheduler, cluster)));
-
+    this.restartWatch = new ClusterWatch(scheduler, cluster);
+    this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, restartWatch));
+    this.supervisor =
+        new Supervisor(
+            request.startStages(),
+            scheduler,
+            cluster,
+            restartWatch,
+            this::activeFaults,
+            unused -> {});
     this.nemesis = nemesis();
   }
 
@@ -157,9 +167,16 @@ public final class StandingCluster implements AutoCloseable {
     return stage.toCompletableFuture().join();
   }
 
+  private ActiveFaults activeFaults() {
+    return nemesis.activeFaults();
+  }
+
   private PlanRunner nemesis() {
     PlanRunner runner = new PlanRunner(environment.scheduler(), cluster, own, FaultPlan.EMPTY, log);
-    runner.onRestart(setup::restarted);
+    runner.onRestart(node -> {
+      supervisor.restarting(node);
+      setup.restarted(node);
+    });
     return runner;
   }
 
@@ -249,6 +266,7 @@ public final class StandingCluster implements AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     try (environment) {
+      environment.scheduler().post(() -> restartWatch.abandon("the cluster is closed"));
       cluster.close();
     }
     files.deleteData(directory);

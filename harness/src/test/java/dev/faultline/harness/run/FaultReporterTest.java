@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.nemesis.FaultRecord;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -27,7 +28,8 @@ class FaultReporterTest {
           history::add,
           ledger::add,
           screen::add,
-          FaultReporter.Listener.NONE);
+          FaultReporter.Listener.NONE,
+          Roles.single(List.of("n1", "n2", "n3")));
 
   private static FaultRecord isolatedLeader(Effect effect, String detail) {
     Fault fault = new Fault(StandardFault.PARTITION, PartitionShape.ISOLATE_LEADER, List.of());

@@ -12,6 +12,7 @@ import dev.faultline.checkers.transactions.Diagram;
 import dev.faultline.results.FindingEvidence;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.LeaderTimeline;
+import dev.faultline.results.NodeRole;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.StoredResultsException;
@@ -159,6 +160,7 @@ public final class RunPage {
                     new RunStory.Check(
                         result.displayName(), result.verdict().word(), result.summary()))
                 .toList(),
+            NodeRole.allIn(history),
             nemesis.windows().stream().map(fault -> RunStory.Fault.of(fault, 0)).toList(),
             leaders(LeaderTimeline.of(nemesis)),
             RunStory.Version.allIn(VersionTimeline.of(nemesis)),

@@ -6,6 +6,7 @@ import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.stats.RequestRate;
 import dev.faultline.results.FaultDescription;
+import dev.faultline.results.NodeRole;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.VersionTimeline;
 import java.util.List;
@@ -35,6 +36,7 @@ record RunStory(
     boolean roughly,
     @Nullable RequestRate rate,
     List<Check> checks,
+    List<NodeRole> roles,
     List<Fault> faults,
     List<Lead> leaders,
     List<Version> versions,

@@ -8,7 +8,7 @@ class LogView {
     this.rows = lines.map(line => ({ line, lower: `${line.node} ${line.text}`.toLowerCase(), element: this.row(line) }));
     this.input = $("input", { type: "search", autocomplete: "off", spellcheck: "false", placeholder: "Search the logs", "aria-label": "Search the node logs", oninput: () => this.search() });
     this.node = $("select", { "aria-label": "Node", onchange: () => this.search() },
-      $("option", { value: "" }, "all nodes"), [...new Set(story.logs.lines.map(line => line.node))].sort().map(node => $("option", { value: node }, node)));
+      $("option", { value: "" }, "all nodes"), this.nodeOptions());
     this.found = $("p", { class: "note", "aria-live": "polite" });
     this.list = $("ol", { tabindex: 0, "aria-label": "Node logs" }, this.rows.map(row => row.element));
     this.violation = this.rows.find(row => row.line.kind === "bad");
@@ -18,6 +18,14 @@ class LogView {
       this.found, this.list);
     this.search();
     if (this.violation) requestAnimationFrame(() => this.reveal(this.violation));
+  }
+
+  /** The choices of the node filter, grouped by role. The value of a choice lists its nodes. */
+  nodeOptions() {
+    const option = (nodes, text) => $("option", { value: nodes.join(" ") }, text);
+    const others = [...new Set(story.logs.lines.map(line => line.node))].filter(node => !story.roles.some(role => role.nodes.includes(node)));
+    return [story.roles.map(role => $("optgroup", { label: role.hasClients ? `${role.name} (gets the clients)` : role.name },
+      role.nodes.length > 1 && option(role.nodes, `all of ${role.name}`), role.nodes.map(node => option([node], node)))), others.sort().map(node => option([node], node))];
   }
 
   /** Faults and violations, as lines that give the logs their context. */
@@ -40,7 +48,7 @@ class LogView {
     const words = this.input.value.toLowerCase().split(/\s+/).filter(Boolean), node = this.node.value, total = story.logs.lines.length;
     let matches = 0;
     for (const { line, lower, element } of this.rows.filter(row => !row.line.kind)) {
-      element.hidden = (node !== "" && line.node !== node) || !words.every(word => lower.includes(word));
+      element.hidden = (node !== "" && !node.split(" ").includes(line.node)) || !words.every(word => lower.includes(word));
       if (!element.hidden) matches++;
     }
     this.list.scrollTop = 0;

@@ -51,7 +51,7 @@ class Timeline {
 
   layout() {
     const width = this.host.clientWidth, small = width < 560, lane = Math.max(2, Math.min(8, Math.floor(170 / Math.max(1, ops.lanes))));
-    const nodes = story.leaders.length || story.faults.some(fault => fault.nodes.length) ? story.run.nodes : [];
+    const nodes = story.leaders.length || story.roles.length || story.faults.some(fault => fault.nodes.length) ? story.run.nodes : [];
     const g = { width, small, left: small ? 58 : 104, right: width - (small ? 2 : 8), lane, nodes, node: nodes.length > 9 ? 14 : 20 };
     let y = this.marks.length ? 12 : 4;
     const part = (name, height, gap) => { g[name] = y; g[`${name}High`] = height; y += height + gap; };
@@ -142,11 +142,23 @@ class Timeline {
     });
   }
 
+  /** Labels the row of a node. The first node of a role also gets a line above it and, if both fit, the role's name. */
+  drawNodeName(node, y) {
+    const { g, c, pen } = this, base = y + g.node / 2 + 4, role = story.roles.find(role => role.nodes.includes(node));
+    pen.font = `600 12px ${c.text}`;
+    const fits = story.roles.length && story.roles.every(role => pen.measureText(role.name + role.nodes[0]).width < g.left - 14);
+    if (fits) this.write(node, g.left - 8, base, { align: "right" }); else this.write(node, 0, base, { colour: c.ink });
+    if (role?.nodes[0] !== node) return;
+    if (fits) this.write(role.name, 0, base, { colour: c.ink, font: "600 12px" });
+    pen.fillStyle = c.line;
+    pen.fillRect(0, y, g.right, 1);
+  }
+
   drawNodes() {
     const { g, c, pen } = this, high = g.node - 6;
     story.run.nodes.slice(0, g.nodesHigh / g.node).forEach((node, i) => {
       const y = g.nodes + i * g.node, middle = y + g.node / 2;
-      this.write(node, 0, middle + 4, { colour: c.ink });
+      this.drawNodeName(node, y);
       this.fill(this.begin, this.end, middle - .5, 1, c.faint);
       for (const lead of story.leaders.filter(lead => lead.node === node)) {
         const span = this.fill(lead.from, lead.to ?? this.end, middle - high / 2, high, c.lead);

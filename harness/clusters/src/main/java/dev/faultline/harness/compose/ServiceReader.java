@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  * Turns the {@linkplain ServiceDefinitions definition} of a service into its containers.
  *
  * @param project the Compose project name
- * @param ports the client, peer and metrics ports, if the file sets them for all nodes
+ * @param clientPorts the client and metrics ports, if the file sets them for the nodes with clients
  */
 record ServiceReader(
     String project,
