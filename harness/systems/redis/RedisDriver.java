@@ -87,9 +87,11 @@ public class RedisDriver implements LockDriver {
     return line.substring(line.indexOf(':') + 1);
   }
 
+  /** Asks the master for the version of a cluster. A single node answers for itself, since an upgrade changes it alone. */
   @Override
   public Optional<String> version(Map<String, InetSocketAddress> nodes) {
-    try (Jedis server = master(nodes.values().iterator().next(), QUESTION_MILLIS)) {
+    InetSocketAddress first = nodes.values().iterator().next();
+    try (Jedis server = nodes.size() == 1 ? at(first, QUESTION_MILLIS) : master(first, QUESTION_MILLIS)) {
       return Optional.of(info(server, "redis_version"));
     }
   }

@@ -69,6 +69,14 @@ final class RestartRun implements Step {
     return state == State.ENDED;
   }
 
+  String node() {
+    return node;
+  }
+
+  boolean isUpgrade() {
+    return corruption == null;
+  }
+
   private boolean isForward() {
     return step.fault().variant() == UpgradeShape.FORWARD;
   }
@@ -79,11 +87,7 @@ final class RestartRun implements Step {
       return;
     }
     state = State.QUEUED;
-    if (corruption == null) {
-      restarts.enqueue(this);
-    } else {
-      takeTurn();
-    }
+    restarts.enqueue(this);
   }
 
   /** Stops the node, unless it has exited or the upgrade has been called off. */
@@ -96,14 +100,14 @@ final class RestartRun implements Step {
             return;
           }
           Optional<String> obstacle =
-              corruption == null ? restarts.obstacle(node, isForward()) : Optional.empty();
+              isUpgrade() ? restarts.obstacle(node, isForward()) : Optional.empty();
           if (condition == NodeCondition.EXITED && !restarts.hasRefusedRollback(node)) {
             runner.exited(node);
             skip(node + " has exited");
           } else if (obstacle.isPresent()) {
             skip(obstacle.get());
           } else {
-            stop(corruption == null && condition == NodeCondition.RUNNING);
+            stop(isUpgrade() && condition == NodeCondition.RUNNING);
           }
         });
   }
@@ -226,8 +230,7 @@ final class RestartRun implements Step {
           runner.log.stopped(record);
           runner.log.healed(step.id());
           runner.observed(new Trigger.FaultStopped(step.id()));
-          if (corruption == null) {
-            restarts.awaitReady(node, this::end);
+          if (isUpgrade()) { restarts.awaitReady(node, this::end);
           } else {
             end();
           }
@@ -253,10 +256,7 @@ final class RestartRun implements Step {
     }
   }
 
-  /** Returns whether the step has begun, and has not ended. */
-  boolean isInProgress() {
-    return state != State.WAITING && state != State.ENDED;
-  }
+  
 
   private void skip(String why) {
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.SKIPPED, why);

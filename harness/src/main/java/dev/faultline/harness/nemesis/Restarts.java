@@ -42,10 +42,12 @@ public final class Restarts {
 
   private final PlanRunner runner;
   private final RestartSettings settings;
-  private final List<RestartRun> steps = new ArrayList<>();
+  
 
-  /** The upgrade steps that are due. The first is in progress. */
-  private final Deque<RestartRun> queue = new ArrayDeque<>();
+  /** The steps that are due and wait for their turn, oldest first. */
+  private final List<RestartRun> queue = new ArrayList<>();
+
+  private final List<RestartRun> running = new ArrayList<>();
 
   private final Set<String> upgraded = new LinkedHashSet<>();
   private final Set<String> damaged = new LinkedHashSet<>();
@@ -91,9 +93,7 @@ public final class Restarts {
         scheduleBackup(step, corruption);
       }
     }
-    RestartRun run = new RestartRun(step, runner, corruption);
-    steps.add(run);
-    return run;
+    return new RestartRun(step, runner, corruption);
   }
 
   private void scheduleBackup(FaultStep step, FileCorruption corruption) {
@@ -115,18 +115,32 @@ public final class Restarts {
 
   void enqueue(RestartRun run) {
     queue.add(run);
-    if (queue.size() == 1) {
-      run.takeTurn();
+    startNext();
+  }
+
+  /** Starts the steps that need neither a busy node nor a second upgrade at the same time. */
+  private void startNext() {
+    boolean isUpgrading = running.stream().anyMatch(RestartRun::isUpgrade);
+    for (RestartRun run : List.copyOf(queue)) {
+      boolean isBusy = running.stream().anyMatch(other -> other.node().equals(run.node()));
+      if (!isBusy && !(isUpgrading && run.isUpgrade())) {
+        queue.remove(run);
+        running.add(run);
+        run.takeTurn();
+      }
+      isUpgrading |= run.isUpgrade(); // The steps of an upgrade keep their order.
     }
   }
 
+  private boolean isIdle() {
+    return queue.isEmpty() && running.isEmpty();
+  }
+
   void ended(RestartRun run) {
-    boolean wasFirst = run.equals(queue.peek());
     queue.remove(run);
-    if (wasFirst && !queue.isEmpty()) {
-      queue.element().takeTurn();
-    }
-    if (steps.stream().noneMatch(RestartRun::isInProgress)) {
+    running.remove(run);
+    startNext();
+    if (isIdle()) {
       List<CompletableFuture<Boolean>> waiters = List.copyOf(awaitingIdle);
       awaitingIdle.clear();
       waiters.forEach(waiter -> waiter.complete(true));
@@ -139,11 +153,7 @@ public final class Restarts {
    */
   public CompletionStage<?> idle() {
     CompletableFuture<Boolean> idle = new CompletableFuture<>();
-    if (steps.stream().anyMatch(RestartRun::isInProgress)) {
-      awaitingIdle.add(idle);
-    } else {
-      idle.complete(true);
-    }
+    if (isIdle()) { idle.complete(true); } else { awaitingIdle.add(idle); }
     return idle;
   }
 

@@ -87,10 +87,10 @@ final class NodeContainer implements ClusterNode {
   private final CommandRunner commandRunner;
 
   private @Nullable Version upgraded;
-  private Version installed;
+  private volatile Version installed;
   private Launch command;
-  private boolean wasErased;
-  private String id;
+  private int erasures;
+  private volatile String id;
   private boolean mayEnd;
   private boolean isWantedDown;
   private volatile @Nullable ContainerIncarnation incarnation;
@@ -138,6 +138,10 @@ final class NodeContainer implements ClusterNode {
     upgraded =
         new Version(
             Objects.requireNonNull(infrastructure.upgradedServices.get(node), node), commands);
+  }
+
+  private boolean hasUpgrade() {
+    return !infrastructure.upgradedServices.isEmpty();
   }
 
   private Service service() {
@@ -216,9 +220,12 @@ final class NodeContainer implements ClusterNode {
   private HostConfig hostConfig(String outputDirectory, boolean keepsVolumes) {
     HostConfig host = HostConfig.newHostConfig().withNetworkMode("container:" + pod.id());
     List<Mount> mounts = mounts();
-    if (keepsVolumes) { // As 'docker compose up' does when it recreates a container.
+    if (hasUpgrade()) {
+      // The engine drops an anonymous mount with its first container, even if another one uses it.
+      mounts.replaceAll(mount -> infrastructure.mounts.named(mount, node + "." + erasures));
+    }
+    if (keepsVolumes) { // Those that the image declares, as 'docker compose up' keeps them.
       host.withVolumesFrom(new VolumesFrom(id));
-      mounts.removeIf(mount -> mount.getType() == MountType.VOLUME && mount.getSource() == null);
     }
     if (outputDirectory.contains(":")) {
       mounts.add(
@@ -235,8 +242,7 @@ final class NodeContainer implements ClusterNode {
         .mounts()
         .forEach(mount ->
             mounts.add(
-                wasErased
-                    ? infrastructure.mounts.resolveErased(mount)
+                erasures > 0 ? infrastructure.mounts.resolveErased(mount)
                     : infrastructure.mounts.resolve(mount)));
     if (disk.canFail()) {
       mounts.add(
@@ -244,6 +250,9 @@ final class NodeContainer implements ClusterNode {
               .withType(MountType.BIND)
               .withSource(disk.place().toString())
               .withTarget(service().image().dataDirectory()));
+    } else if (hasUpgrade() && !service().image().dataDirectory().isEmpty()) {
+      // The container of the next version takes the volume over, which is faster than a copy.
+      mounts.add(new Mount().withType(MountType.VOLUME).withTarget(service().image().dataDirectory()));
     }
     return mounts;
   }
@@ -409,7 +418,7 @@ final class NodeContainer implements ClusterNode {
     if (disk.canFail()) {
       disk.erase();
     } else {
-      wasErased = true;
+      erasures++;
       replace(command, false);
     }
   }
@@ -477,9 +486,8 @@ final class NodeContainer implements ClusterNode {
       last.awaitLog();
     }
     try {
-      boolean hasDataDirectory = !service().image().dataDirectory().isEmpty();
-      String created = create(next, withData && !hasDataDirectory);
-      if (withData && hasDataDirectory && !disk.canFail()) {
+      String created = create(next, withData && hasUpgrade());
+      if (withData && !hasUpgrade() && !disk.canFail()) {
         copyData(created);
       }
       client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();

@@ -1,5 +1,6 @@
 package dev.faultline.harness.docker;
 
+import java.util.Objects;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Mount;
@@ -116,6 +117,21 @@ final class RunMounts {
    */
   Mount resolveErased(ServiceMount mount) {
     return mount.kind() == Kind.VOLUME && !mount.readOnly() ? anonymous(mount) : resolve(mount);
+  }
+
+  /**
+   * Turns the mount of an anonymous volume into that of a volume of the run, which is the same for
+   * the same {@code owner} and target. Returns any other mount unchanged.
+   */
+  Mount named(Mount mount, String owner) {
+    if (mount.getType() != MountType.VOLUME || mount.getSource() != null) {
+      return mount;
+    }
+    String target = Integer.toHexString(Objects.hashCode(mount.getTarget()));
+    VolumeOptions options = Objects.requireNonNullElseGet(mount.getVolumeOptions(), VolumeOptions::new);
+    return mount
+        .withSource(volumePrefix + "." + owner + "." + target)
+        .withVolumeOptions(options.withLabels(labels));
   }
 
   private Mount anonymous(ServiceMount mount) {

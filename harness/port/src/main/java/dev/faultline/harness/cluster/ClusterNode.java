@@ -155,12 +155,12 @@ public interface ClusterNode {
     throw new UnsupportedOperationException("this node cannot be upgraded");
   }
 
-  /** Passes the node's data directory to {@link Corruption#backUp}. The node may be running. */
+  /** Passes the node's data directory to {@link Corruption#backUp}. The node may be running. Called on any thread. */
   default void backUp(Corruption corruption) throws IOException {
     throw new UnsupportedOperationException("the data of this node cannot be read");
   }
 
-  /** Damages the node's data. The node must be down. */
+  /** Damages the node's data. The node must be down. Called on any thread. */
   default Optional<Damage> corrupt(Corruption corruption) throws IOException {
     throw new UnsupportedOperationException("the data of this node cannot be damaged");
   }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import dev.faultline.harness.system.BlockingProbe;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.ClientEndpoint;
@@ -272,12 +273,23 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> backUp(String node, Corruption corruption) {
-    return act(node, one -> one.backUp(corruption));
+    return besideNode(
+            node,
+            one -> {
+              one.backUp(corruption);
+              return one;
+            })
+        .thenAccept(unused -> {});
   }
 
   @Override
   public CompletionStage<Optional<Damage>> corrupt(String node, Corruption corruption) {
-    return ask(node, one -> one.corrupt(corruption));
+    return besideNode(node, one -> one.corrupt(corruption));
+  }
+
+  /** Runs a task that can take seconds on a thread of its own, so that it delays no other fault. */
+  private <T> CompletionStage<T> besideNode(String name, Question<T> question) {
+    return BlockingProbe.ask(() -> question.of(Objects.requireNonNull(nodes.get(name), name)));
   }
 
   private boolean servesClocks() {
