@@ -207,7 +207,6 @@ final class RestartRun implements Step {
       note(Effect.INEFFECTIVE, failure);
       runner.log.killFailed(failure);
     }
-    runner.log.placed(step.id());
     runner.observed(new Trigger.FaultStarted(step.id()));
     if (aborted) {
       start();
@@ -230,7 +229,8 @@ final class RestartRun implements Step {
           runner.log.stopped(record);
           runner.log.healed(step.id());
           runner.observed(new Trigger.FaultStopped(step.id()));
-          if (isUpgrade()) { restarts.awaitReady(node, this::end);
+          if (isUpgrade()) {
+            restarts.awaitReady(node, this::end);
           } else {
             end();
           }
@@ -255,8 +255,6 @@ final class RestartRun implements Step {
       case CHANGING, STARTING, ENDED -> {}
     }
   }
-
-  
 
   private void skip(String why) {
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.SKIPPED, why);

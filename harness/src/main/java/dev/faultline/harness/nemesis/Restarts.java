@@ -11,10 +11,8 @@ import dev.faultline.nemeses.fault.Variant.UpgradeShape;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +40,6 @@ public final class Restarts {
 
   private final PlanRunner runner;
   private final RestartSettings settings;
-  
 
   /** The steps that are due and wait for their turn, oldest first. */
   private final List<RestartRun> queue = new ArrayList<>();
@@ -153,7 +150,11 @@ public final class Restarts {
    */
   public CompletionStage<?> idle() {
     CompletableFuture<Boolean> idle = new CompletableFuture<>();
-    if (isIdle()) { idle.complete(true); } else { awaitingIdle.add(idle); }
+    if (isIdle()) {
+      idle.complete(true);
+    } else {
+      awaitingIdle.add(idle);
+    }
     return idle;
   }
 

@@ -107,7 +107,12 @@ class RestartsTest extends PlansOnACluster {
 
   @Test
   void aCorruptionWaitsForTheUpgradeOfItsNodeButNotOfOthers() {
-    result(runner(SETTINGS, at("u1", 1, 5, upgrade("n1")), at("c1", 2, 1, corrupt(CorruptionShape.BIT_FLIP, "n1")), at("c2", 3, 1, corrupt(CorruptionShape.BIT_FLIP, "n2"))));
+    result(
+        runner(
+            SETTINGS,
+            at("u1", 1, 5, upgrade("n1")),
+            at("c1", 2, 1, corrupt(CorruptionShape.BIT_FLIP, "n1")),
+            at("c2", 3, 1, corrupt(CorruptionShape.BIT_FLIP, "n2"))));
     assertThat(cluster.acts).containsSubsequence("corrupt n2", "start n1", "kill n1", "corrupt n1");
   }
 

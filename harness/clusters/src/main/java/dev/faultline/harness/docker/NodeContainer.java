@@ -242,7 +242,8 @@ final class NodeContainer implements ClusterNode {
         .mounts()
         .forEach(mount ->
             mounts.add(
-                erasures > 0 ? infrastructure.mounts.resolveErased(mount)
+                erasures > 0
+                    ? infrastructure.mounts.resolveErased(mount)
                     : infrastructure.mounts.resolve(mount)));
     if (disk.canFail()) {
       mounts.add(
@@ -252,7 +253,8 @@ final class NodeContainer implements ClusterNode {
               .withTarget(service().image().dataDirectory()));
     } else if (hasUpgrade() && !service().image().dataDirectory().isEmpty()) {
       // The container of the next version takes the volume over, which is faster than a copy.
-      mounts.add(new Mount().withType(MountType.VOLUME).withTarget(service().image().dataDirectory()));
+      mounts.add(
+          new Mount().withType(MountType.VOLUME).withTarget(service().image().dataDirectory()));
     }
     return mounts;
   }

@@ -1,6 +1,5 @@
 package dev.faultline.harness.docker;
 
-import java.util.Objects;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.github.dockerjava.api.model.Mount;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -128,7 +128,8 @@ final class RunMounts {
       return mount;
     }
     String target = Integer.toHexString(Objects.hashCode(mount.getTarget()));
-    VolumeOptions options = Objects.requireNonNullElseGet(mount.getVolumeOptions(), VolumeOptions::new);
+    VolumeOptions options =
+        Objects.requireNonNullElseGet(mount.getVolumeOptions(), VolumeOptions::new);
     return mount
         .withSource(volumePrefix + "." + owner + "." + target)
         .withVolumeOptions(options.withLabels(labels));

@@ -155,7 +155,10 @@ public interface ClusterNode {
     throw new UnsupportedOperationException("this node cannot be upgraded");
   }
 
-  /** Passes the node's data directory to {@link Corruption#backUp}. The node may be running. Called on any thread. */
+  /**
+   * Passes the node's data directory to {@link Corruption#backUp}. The node may be running. Called
+   * on any thread.
+   */
   default void backUp(Corruption corruption) throws IOException {
     throw new UnsupportedOperationException("the data of this node cannot be read");
   }

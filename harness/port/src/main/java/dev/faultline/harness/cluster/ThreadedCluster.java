@@ -1,8 +1,8 @@
 package dev.faultline.harness.cluster;
 
-import dev.faultline.harness.system.BlockingProbe;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
