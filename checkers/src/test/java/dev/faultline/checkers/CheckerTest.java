@@ -21,17 +21,17 @@ class CheckerTest {
   private final Event read = Event.invoke(1, "read", "x", Json.NULL);
 
   @Test
-  void whatHappenedCanBeSeen() {
+  void anAcknowledgedWriteMayBeRead() {
     assertThat(verdictAfter(write.ok(Json.of(1)))).isEqualTo(Verdict.valid());
   }
 
   @Test
-  void whatNobodyKnowsMayHaveHappened() {
+  void anIndeterminateWriteMayBeRead() {
     assertThat(verdictAfter(write.info(LOST))).isEqualTo(Verdict.valid());
   }
 
   @Test
-  void whatFailedCannotBeSeen() {
+  void aFailedWriteMustNotBeRead() {
     assertThat(verdictAfter(write.fail(REFUSED))).isEqualTo(Verdict.invalid());
   }
 

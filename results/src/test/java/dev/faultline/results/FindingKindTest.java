@@ -57,7 +57,7 @@ class FindingKindTest {
         "logs | exited unasked: a leader has every write that a client was told of before its term"
             + " (Raft, section #) | exited unasked: answered-writes-stay"
       })
-  void whatEarlierReleasesKeptIsKnown(String checker, String kept, String today) {
+  void kindsStoredByEarlierReleasesAreRecognized(String checker, String kept, String today) {
     FindingKind kind = new FindingKind(checker, kept);
     assertThat(kind).isEqualTo(new FindingKind(checker, today));
     assertThat(kind.violation()).isEqualTo(today);

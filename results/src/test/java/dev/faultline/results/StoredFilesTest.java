@@ -125,7 +125,7 @@ class StoredFilesTest {
   }
 
   @Test
-  void whatIsNullAndMustNotBeIsNamed() throws IOException {
+  void aForbiddenNullIsNamed() throws IOException {
     corrupt("\"seed\" : \"0x9e3779b97f4a7c15\"", "\"seed\" : null");
 
     assertThatThrownBy(() -> RunSummary.read(file))
@@ -159,7 +159,7 @@ class StoredFilesTest {
   }
 
   @Test
-  void whatFollowsTheObjectIsAnError() throws IOException {
+  void trailingContentIsAnError() throws IOException {
     Runs.summary("VALID", null, 0).write(file);
     Files.writeString(file, Files.readString(file) + "{}");
 

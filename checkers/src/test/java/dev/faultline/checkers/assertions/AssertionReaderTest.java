@@ -66,7 +66,7 @@ class AssertionReaderTest {
         "reachability, Never,               true,  false, false, BROKEN",
         "reachability, Somewhere,           true,  true,  true,  REACHED",
       })
-  void eachKindHasItsOwnPromise(
+  void eachAssertionTypeHasItsOwnOutcome(
       String type,
       String shown,
       boolean hit,
@@ -106,7 +106,7 @@ class AssertionReaderTest {
   }
 
   @Test
-  void onlyWhatIsNearerThanBeforeIsToldAndOfThatTheLast() throws IOException {
+  void onlyTheLatestImprovementOfANumericAssertionIsReported() throws IOException {
     Path file = file("n1");
     write("n1", "");
     List<String> told = new ArrayList<>();
@@ -142,7 +142,7 @@ class AssertionReaderTest {
   }
 
   @Test
-  void whatIsNoAssertionIsPassedOver() throws IOException {
+  void linesThatAreNotAssertionsAreSkipped() throws IOException {
     write("n1", "{\"antithesis_sdk\":{}}\nantithesis\n[1]\n\n");
     assertThat(next()).isEmpty();
   }
@@ -241,7 +241,7 @@ class AssertionReaderTest {
   }
 
   @Test
-  void whatBreaksIsToldOfEachNodeAndWhatHoldsOnce() throws IOException {
+  void failuresAreReportedPerNodeAndSuccessesOnce() throws IOException {
     write("n1", line("sometimes", true, "s") + line("always", false, "a"));
     write("n2", line("sometimes", true, "s") + line("always", false, "a"));
     assertThat(next())

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class AssertionsCheckerTest {
 
   @Test
-  void aBrokenAssertionIsToldWithItsFaults() {
+  void aFailedAssertionIsReportedWithTheActiveFaults() {
     Script script =
         new Script()
             .nemesis(
@@ -47,7 +47,7 @@ class AssertionsCheckerTest {
   }
 
   @Test
-  void whatMustNeverBeReachedIsAFinding() {
+  void reachingAnUnreachableAssertionIsAFinding() {
     CheckResult result =
         check(
             new Script().nemesis("assertion", told("n1", "unreachable", "two leaders", "broken")),
@@ -56,7 +56,7 @@ class AssertionsCheckerTest {
   }
 
   @Test
-  void whatWasNotReachedBreaksNothingAndIsKnown() {
+  void anUnreachedAssertionIsReportedButNotAViolation() {
     CheckResult result =
         check(
             new Script()
@@ -72,7 +72,7 @@ class AssertionsCheckerTest {
   }
 
   @Test
-  void whatAKilledHarnessDidNotNoteIsFoundInTheLogs(@TempDir Path logs) throws IOException {
+  void assertionsMissingFromTheHistoryAreReadFromTheLogs(@TempDir Path logs) throws IOException {
     Files.createDirectory(logs.resolve("n2"));
     Files.writeString(
         logs.resolve("n2").resolve(AssertionReader.FILE),
@@ -102,7 +102,7 @@ class AssertionsCheckerTest {
   }
 
   @Test
-  void withoutAssertionsThereIsNothingToTell() {
+  void withoutAssertionsTheResultIsEmpty() {
     CheckResult result = check(new Script().did(0, "read", "1"), null);
     assertThat(result.verdict()).isInstanceOf(Verdict.Unknown.class);
     assertThat(AssertionsChecker.isEmpty(result)).isTrue();

@@ -20,21 +20,21 @@ import org.junit.jupiter.api.Test;
 class AutomaticCheckerTest {
 
   @Test
-  void whatTheMostDemandingObjectAllowsIsValid() {
+  void aHistoryThatTheStrictestModelAllowsIsValid() {
     CheckResult result = check(new Script().did(0, "enqueue", "1").did(1, "dequeue", "null", "1"));
     assertThat(result.verdict()).isEqualTo(Verdict.valid());
     assertThat(result.summary()).startsWith("linearizable as queue");
   }
 
   @Test
-  void whatNoObjectAllowsIsInvalid() {
+  void aHistoryThatNoModelAllowsIsInvalid() {
     CheckResult result = check(new Script().did(0, "enqueue", "1").did(1, "dequeue", "null", "2"));
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
     Sentences.check(ObjectAnomaly.GARBAGE_READ, result);
   }
 
   @Test
-  void whatDependsOnTheObjectIsUnknownAndNamesThem() {
+  void aVerdictThatDependsOnTheModelIsUnknownAndListsTheModels() {
     CheckResult result =
         check(
             new Script()
@@ -82,7 +82,7 @@ class AutomaticCheckerTest {
   }
 
   @Test
-  void whatIsLikeNothingKnownIsUnknownAndNamesItsFunctions() {
+  void unknownOperationsGiveUnknownAndAreNamed() {
     assertThat(check(new Script().did(0, "frob", "1").did(0, "read", "1")).verdict())
         .isEqualTo(
             Verdict.unknown("no built-in model has the operations frob, read with these values"));
@@ -100,7 +100,7 @@ class AutomaticCheckerTest {
   }
 
   @Test
-  void versionsThatWritesToldAreHeldAgainstReads() {
+  void versionsReturnedByWritesAreCheckedAgainstReads() {
     Script script =
         new Script()
             .did(0, "write", "1", "[1,1]")

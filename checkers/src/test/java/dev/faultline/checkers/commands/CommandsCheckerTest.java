@@ -45,7 +45,7 @@ class CommandsCheckerTest {
   }
 
   @Test
-  void aCommandThatWasEndedSaysNothing() {
+  void aKilledCommandIsNotAFailure() {
     ran("first_setup", EventType.OK, null);
     ran("parallel_driver_a", EventType.INFO, new OperationError("ended", "", false));
     assertThat(check().verdict()).isEqualTo(Verdict.valid());

@@ -89,7 +89,7 @@ class ElectionCheckerTest {
   }
 
   @Test
-  void anObserverWhoHearsOfNobodyWhileSomebodyLeadsIsFound() {
+  void anObserverThatMissesTheLeaderIsFound() {
     elected(3, 0, "41").at(200).did(0, "observe", "null", "null");
 
     Sentences.check(CoordinationAnomaly.MISSED_LEADER, result());
@@ -104,7 +104,7 @@ class ElectionCheckerTest {
   }
 
   @Test
-  void wordsThatNobodySaidAreFound() {
+  void anObservedValueThatWasNeverProclaimedIsFound() {
     elected(3, 0, "41").invoke(3, "proclaim", "[41,1]").fail(3, "not-sent");
     script.invoke(0, "observe", "null").ok(0, "[41,1]", "{\"revision\":60}");
 

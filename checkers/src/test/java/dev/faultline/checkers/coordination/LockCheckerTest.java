@@ -50,7 +50,7 @@ class LockCheckerTest {
   }
 
   @Test
-  void aLockThatSomebodyMayHaveGivenBackProvesNothing() {
+  void aLockWithAnIndeterminateReleaseMayBeAcquired() {
     leased(3, 0).did(3, "acquire", "null", "41").invoke(3, "release", "null");
     leased(7, 100).did(7, "acquire", "null", "52");
     script.info(3);
@@ -59,7 +59,7 @@ class LockCheckerTest {
   }
 
   @Test
-  void aLockThatSomebodyWasRefusedToGiveBackIsStillHeld() {
+  void aLockWhoseReleaseFailedIsStillHeld() {
     leased(3, 0).did(3, "acquire", "null", "41").invoke(3, "release", "null").fail(3, "not-sent");
     leased(7, 100).did(7, "acquire", "null", "52");
 

@@ -147,7 +147,7 @@ class EdnReaderTest {
 
   /** A checker can do without most of what is in a history, and must not do with a wrong value. */
   @Test
-  void forgivesWhatIsNoEdnAndTellsWhereItWas() throws IOException {
+  void toleratesInvalidEdnAndReportsItsPosition() throws IOException {
     EdnReader reader =
         new EdnReader(
             new StringReader(

@@ -52,7 +52,7 @@ class EventualCheckersTest {
   }
 
   @Test
-  void whatComesFromNowhereIsAViolationAtAnyTime() {
+  void garbageReadsAreViolationsAtAnyTime() {
     Sentences.check(
         EventualAnomaly.GARBAGE_READ,
         check("g-set", new Script().did(0, "add", "7").did(1, "read", "[8]")));

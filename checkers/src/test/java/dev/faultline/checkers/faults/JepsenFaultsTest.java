@@ -45,7 +45,7 @@ class JepsenFaultsTest {
 
   /** The keys of a map are nodes only where they look like some. */
   @Test
-  void aNemesisMayTellMoreThanNodes() {
+  void nemesisValuesMayContainMoreThanNodes() {
     nemesis("kill", "{\"move\":\"remove\",\"victim\":\"n3\",\"result\":{\"success?\":true}}", 1);
     nemesis("start", "[\"isolated\",{\"n1\":[\"n2\"],\"n2\":[\"n1\"]}]", 2);
     nemesis("start-partition", "{\"db1.example\":[\"10.0.0.2\"]}", 3);
@@ -54,7 +54,7 @@ class JepsenFaultsTest {
 
   /** Jepsen ends with them, whether or not there was a fault. */
   @Test
-  void whatEndsNothingIsNoFault() {
+  void unmatchedStopEventsAreNotFaults() {
     nemesis("resume", "\"all\"", 1);
     nemesis("start", "\"all\"", 2);
     nemesis("start", "{\"n1\":\"already-running\"}", 3);

@@ -45,7 +45,7 @@ class DbcopSessionsTest {
   }
 
   @Test
-  void whatDidNotCommitMayHave() throws IOException {
+  void anUncommittedTransactionIsIndeterminate() throws IOException {
     String lost = WRITES.replace("true", "false");
     String read = "[{\"events\": [[\"r\", 0, 1]], \"committed\": true}]";
     assertThat(of("[" + lost + ", " + read + "]").judged()).startsWith("VALID");

@@ -129,7 +129,7 @@ class EventMembersTest {
 
   /** A key that is not known for one would have the operations of all keys mixed. */
   @Test
-  void whatIsNotUnderstoodLeavesTheVerdictOpen() throws IOException {
+  void anUnknownMemberMakesTheVerdictUnknown() throws IOException {
     String events =
         """
         {"process":0,"type":"invoke","f":"write","zone":"a","value":1}
@@ -168,7 +168,7 @@ class EventMembersTest {
 
   /** What describes, is the same everywhere, or another one for each operation, costs nothing. */
   @Test
-  void whatCarriesNothingLeavesTheVerdictAlone() throws IOException {
+  void uninformativeMembersDoNotAffectTheVerdict() throws IOException {
     StringBuilder events = new StringBuilder();
     for (int i = 0; i < 20; i++) {
       String same =
@@ -217,7 +217,7 @@ class EventMembersTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"items", "columns", "format", "tenant_id", "cellId", "slot_index", "file"})
-  void whatOnlySoundsLikeADescriptionCounts(String name) throws IOException {
+  void membersThatOnlyLookDescriptiveRaiseDoubt(String name) throws IOException {
     String event = "{\"process\":0,\"type\":\"%s\",\"f\":\"read\",\"value\":null,\"%s\":\"%s\"}\n";
     StringBuilder reads = new StringBuilder();
     for (String value : List.of("a", "b", "a")) {
@@ -270,7 +270,7 @@ class EventMembersTest {
 
   /** What an operation without an answer wrote may be what a read found. */
   @Test
-  void aValueThatNobodyToldLeavesAViolationOpen() throws IOException {
+  void anIndeterminateWriteOfAnUnknownValueMakesAViolationUnknown() throws IOException {
     String lost =
         """
         {:process 0 :type :invoke :f :enqueue :value nil}
@@ -286,7 +286,7 @@ class EventMembersTest {
   }
 
   @Test
-  void operationsOfOneProcessAreToldApartByTheirIds() throws IOException {
+  void concurrentOperationsOfOneProcessAreMatchedByTheirIds() throws IOException {
     History history =
         read(
             """
@@ -361,7 +361,7 @@ class EventMembersTest {
   }
 
   @Test
-  void recordsOfWholeOperationsTellTheSame() throws IOException {
+  void oneRecordPerOperationGivesTheSameHistory() throws IOException {
     History history =
         read(
             """

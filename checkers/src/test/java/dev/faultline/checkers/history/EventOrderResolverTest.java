@@ -44,7 +44,7 @@ class EventOrderResolverTest {
   }
 
   @Test
-  void whatHoldsInBothOrdersIsProved() throws IOException {
+  void aVerdictThatHoldsInBothOrdersIsDefinite() throws IOException {
     String neverWritten = WRITTEN_LATE.replace(":f :read, :value 1", ":f :read, :value 7");
     assertThat(check(read(neverWritten, Optional.empty())).verdict().word()).isEqualTo("INVALID");
     String latest = WRITTEN_LATE.replace(":f :read, :value 1", ":f :read, :value 2");
@@ -65,7 +65,7 @@ class EventOrderResolverTest {
 
   /** A client that does not wait for its answers, whose calls are written when they are over. */
   @Test
-  void whatAProcessDoesAtOnceIsConcurrent() throws IOException {
+  void pipelinedOperationsOfOneProcessAreConcurrent() throws IOException {
     String pipelined =
         """
         {:process 0, :type :invoke, :f :write, :value 2, :time 2}
@@ -82,7 +82,7 @@ class EventOrderResolverTest {
   }
 
   @Test
-  void timesThatTellNoOrderAreNeitherUsedNorChanged() throws IOException {
+  void inconsistentTimestampsAreKeptButNotUsed() throws IOException {
     History history =
         read(
             """
@@ -114,7 +114,7 @@ class EventOrderResolverTest {
   }
 
   @Test
-  void whatHappenedAtOneTimeIsConcurrent() throws IOException {
+  void eventsWithEqualTimestampsAreConcurrent() throws IOException {
     History history =
         read(
             """

@@ -78,7 +78,7 @@ class HistoryImportTest {
   }
 
   @Test
-  void aTaggedTupleTellsItsKeyWhateverElseThereIs() throws IOException {
+  void aTaggedTupleAlwaysDeterminesTheKey() throws IOException {
     History history =
         read(
             """
@@ -351,7 +351,7 @@ class HistoryImportTest {
 
   /** A file must not pass for one that was torn within its first event. */
   @Test
-  void whatIsOnOneLineIsNoTornLine() throws IOException {
+  void severalEventsOnOneLineAreNotATornLine() throws IOException {
     String read = "{\"process\":%d,\"type\":\"invoke\",\"f\":\"read\"}";
     assertThat(read(read.formatted(0) + "\r" + read.formatted(1) + "\r").size()).isEqualTo(2);
     assertThatThrownBy(() -> read(read.formatted(0) + " " + read.formatted(1)))

@@ -119,7 +119,7 @@ class HistoryReaderTest {
   }
 
   @Test
-  void dropsATornLastLineWhereverItWasTornAndTellsOfIt() throws IOException {
+  void dropsAndReportsATornLastLine() throws IOException {
     String second =
         "{\"process\":3,\"type\":\"ok\",\"f\":\"write\",\"key\":\"k\",\"value\":1,\"time\":9}";
     for (int length = 0; length < second.length(); length++) {

@@ -62,7 +62,7 @@ class HistoryWithinTextTest {
   }
 
   @Test
-  void whatIsWrongInAFenceHasItsPlace() {
+  void anErrorInACodeFenceHasItsPosition() {
     assertThatThrownBy(
             () -> of(ISSUE.formatted(EDN.replace(":f :write, :value 3}\n{", "}\n{"))).read())
         .isInstanceOf(HistoryFormatException.class)
@@ -110,7 +110,7 @@ class HistoryWithinTextTest {
   }
 
   @Test
-  void whatIsWrongInAMemberHasItsPlace() {
+  void anErrorInAJsonMemberHasItsPosition() {
     assertThatThrownBy(
             () -> of("{\"é\": 1, \"history\": [{\"type\": \"ok\", \"f\": \"read\"}]}").read())
         .isInstanceOf(HistoryFormatException.class)

@@ -41,7 +41,7 @@ class KafkaToolOutputTest {
   }
 
   @Test
-  void whatNoProducerTellsOfMayHaveBeenSent() throws IOException {
+  void aMessageThatNoProducerLoggedMayHaveBeenSent() throws IOException {
     String failed =
         """
         {"timestamp":1,"name":"producer_send_error","key":null,"value":"m1","topic":"t",\
@@ -95,7 +95,7 @@ class KafkaToolOutputTest {
   }
 
   @Test
-  void consumersThatPrintAtOnceAreToldApartByNothing() {
+  void interleavedOutputOfSeveralConsumersIsRefused() {
     assertThatThrownBy(() -> of(ASSIGNED + given(0) + given(7) + poll(1, 0, 0)).read())
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining("h:5:1: ")

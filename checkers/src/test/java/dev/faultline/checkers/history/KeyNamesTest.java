@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class KeyNamesTest {
 
   @Test
-  void keepsKeysApartThatOnlyTheirMarksTellApart() throws IOException {
+  void keysThatDifferOnlyInEdnTypeStayDistinct() throws IOException {
     EdnReader reader =
         new EdnReader(
             new StringReader(

@@ -25,7 +25,7 @@ class LoneCompletionsTest {
   @TempDir Path directory;
 
   @Test
-  void whatHoldsInEitherOrderHolds() throws IOException {
+  void aVerdictThatHoldsInEitherOrderIsDefinite() throws IOException {
     assertThat(of(STALE.replace("2}\n{:process 1, :type :ok, :f :read, :value 1", "2")).judged())
         .startsWith("VALID");
     assertThat(of(STALE.replace(":value 1}", ":value 3}").replaceFirst("3", "1")).judged())
@@ -33,7 +33,7 @@ class LoneCompletionsTest {
   }
 
   @Test
-  void whatHangsOnTheOrderIsUnknown() throws IOException {
+  void aVerdictThatDependsOnTheOrderIsUnknown() throws IOException {
     ForeignFile file = of(STALE);
     assertThat(file.judged())
         .startsWith("UNKNOWN")

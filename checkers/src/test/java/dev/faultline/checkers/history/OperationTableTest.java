@@ -83,7 +83,7 @@ class OperationTableTest {
   }
 
   @Test
-  void whatIsWrongHasItsLine() {
+  void errorsNameTheirLine() {
     assertRefused(EVENTS + "2,begin,read,x,,50\n", ":6:1: type is \"begin\"");
     assertRefused(
         EVENTS + "\n2,invoke,read,x,,50,7\n", ":7:21: '7' is in a column that has no header");

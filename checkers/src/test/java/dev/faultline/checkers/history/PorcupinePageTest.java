@@ -119,7 +119,7 @@ class PorcupinePageTest {
   }
 
   @Test
-  void refusesWhatSaysNothing() {
+  void refusesPagesWithoutAUsableHistory() {
     assertThatThrownBy(() -> of("{0 x a} -> {}").read())
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining("\"{0 x a} -> {}\"")

@@ -19,7 +19,7 @@ class KafkaCheckerTest {
   private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 400);
 
   @Test
-  void whatRightLogsDoIsValid() {
+  void historiesOfCorrectLogsAreValid() {
     Random random = new Random(11);
     for (int i = 0; i < HISTORIES; i++) {
       SimulatedLogs logs =
@@ -57,7 +57,7 @@ class KafkaCheckerTest {
   }
 
   @Test
-  void aLostMessageIsToldWithWhoSentItAndWhoPassedOverIt() {
+  void aLostMessageIsReportedWithItsSenderAndTheConsumerThatSkippedIt() {
     CheckResult result = check(polled("[[3,6],[5,8]]"));
     Sentences.check(LogAnomaly.LOST_WRITE, result);
     assertThat(result.findings().getFirst().lines())
@@ -73,7 +73,7 @@ class KafkaCheckerTest {
   }
 
   @Test
-  void whatNobodyPassedOverIsNotLostButCounted() {
+  void aMessageThatWasNeverPolledIsCountedButNotLost() {
     CheckResult result = check(polled("[[3,6]]"));
     assertThat(result.verdict()).isEqualTo(Verdict.valid());
     assertThat(result.summary()).contains("2 were never polled");
@@ -81,7 +81,7 @@ class KafkaCheckerTest {
 
   /** Another consumer of the group can have had it, and its answer is lost. */
   @Test
-  void whatAnUnansweredPollCanHaveTakenIsNotLost() {
+  void aMessageThatAnUnansweredPollMayHaveTakenIsNotLost() {
     Script script = sent().did(1, "subscribe", "[\"k\"]");
     script.did(1, "poll", "null", "{\"k\":[[3,6]]}").invoke(2, "poll", "null").info(2);
     script.did(1, "poll", "null", "{\"k\":[[5,8]]}");
@@ -122,7 +122,7 @@ class KafkaCheckerTest {
 
   /** A consumer is never given what is not there, whatever becomes of its own transaction. */
   @Test
-  void whatAnAbortedTransactionWasGivenMustBeThere() {
+  void messagesPolledByAnAbortedTransactionMustExist() {
     Script script = consumed().invoke(1, "txn", "[[\"poll\"]]");
     script.fail(1, "aborted", "[[\"poll\",{\"k\":[[4,99]]}]]");
     Sentences.check(LogAnomaly.INCONSISTENT_OFFSETS, check(script));
@@ -152,7 +152,7 @@ class KafkaCheckerTest {
 
   /** Consumers that begin with the next message never see the first ones, and are right. */
   @Test
-  void whatIsMissingAtTheBeginningIsLostIfConsumersBeginThere() {
+  void missingFirstMessagesAreLostIfConsumersStartAtTheBeginning() {
     Script late = new Script().did(1, "poll", "null", "{}");
     late.did(0, "send", "6", "[3,6]").did(0, "send", "7", "[4,7]");
     late.did(1, "poll", "null", "{\"k\":[[4,7]]}");
@@ -188,7 +188,7 @@ class KafkaCheckerTest {
   }
 
   @Test
-  void whatIsNotCommittedIsReadByThoseAloneThatReadAll() {
+  void onlyReadUncommittedConsumersMaySeeUncommittedMessages() {
     Script own = new Script().key(null);
     own.did(
         0, "txn", "[[\"send\",1,5],[\"poll\"]]", "[[\"send\",1,[0,5]],[\"poll\",{\"1\":[[0,5]]}]]");
@@ -222,7 +222,7 @@ class KafkaCheckerTest {
   }
 
   @Test
-  void whatWasThereBeforeTheFirstMessageIsNobodysInvention() {
+  void messagesThatPrecedeTheFirstSendAreNotGarbage() {
     assertThat(check(polled("[[1,99],[3,6],[4,7],[5,8]]")).verdict()).isEqualTo(Verdict.valid());
     Sentences.check(LogAnomaly.UNSENT_READ, check(polled("[[3,6],[4,7],[5,8],[6,99]]")));
   }

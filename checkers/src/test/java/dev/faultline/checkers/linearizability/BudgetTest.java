@@ -89,7 +89,7 @@ class BudgetTest {
   }
 
   @Test
-  void outOfTimeTellsHowFarItCame() {
+  void aTimeoutReportsHowFarTheSearchGot() {
     History history = hard(false);
     List<Long> prefixes = new ArrayList<>();
     for (int looks = 40; looks < 4_000; looks *= 2) {
@@ -102,7 +102,7 @@ class BudgetTest {
   }
 
   @Test
-  void outOfMemoryIsUnknownAndTellsHowFarItCame() {
+  void outOfMemoryIsUnknownAndReportsHowFarTheSearchGot() {
     for (History history : List.of(hard(false), hard(true))) {
       Verdict right = check(history, Integer.MAX_VALUE).verdict();
       int unknown = 0;
@@ -138,7 +138,7 @@ class BudgetTest {
   }
 
   @Test
-  void aViolationWithoutMemoryToTellOfItIsUnknown() {
+  void aViolationThatCannotBeExplainedWithinMemoryIsUnknown() {
     CheckResult result =
         new LinearizabilityChecker(new Forgetful(new AtomicBoolean()))
             .check(new Recording(new Script().did(0, "take", "1").history(), null), budget(PLENTY));

@@ -59,7 +59,7 @@ class FindingsTest {
   }
 
   @Test
-  void whatTellsNothingIsNotValid() {
+  void aHistoryWithoutObservationsIsNotValid() {
     Script script = new Script().invoke(0, "read", "null").info(0);
     assertThat(check("cas-register", script).verdict()).isEqualTo(Report.NOTHING_TESTED);
   }

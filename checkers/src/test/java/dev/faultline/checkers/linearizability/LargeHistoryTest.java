@@ -204,7 +204,7 @@ class LargeHistoryTest {
   }
 
   @Test
-  void tellsHowManyKeysAreDone() throws IOException {
+  void reportsHowManyKeysAreDone() throws IOException {
     List<String> told = new ArrayList<>();
     Path file = write(manyKeys(300));
     LargeHistory large =
@@ -224,7 +224,7 @@ class LargeHistoryTest {
   }
 
   @Test
-  void whatNoMemoryHoldsIsNotEvenRead() throws IOException {
+  void aKeyThatExceedsMemoryIsNotLoaded() throws IOException {
     Script script = new Script();
     for (int i = 0; i < 600; i++) {
       script.key(null).did(0, "write", Integer.toString(i));

@@ -44,7 +44,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void tellsAfterEachKeyHowManyAreDone() {
+  void reportsProgressAfterEachKey() {
     List<String> told = Collections.synchronizedList(new ArrayList<>());
     Script script = new Script().key("a").did(0, "write", "1").key("b").did(1, "read", "9");
     CheckResult _ =
@@ -123,7 +123,7 @@ class LinearizabilityCheckerTest {
   }
 
   @Test
-  void whoIsInterruptedIsNotKeptWaiting() {
+  void anInterruptStopsTheCheckPromptly() {
     int most = 20_000;
     Script script = new Script().key("a").did(0, "add", "1").key("b");
     for (int i = 0; i < most; i++) {

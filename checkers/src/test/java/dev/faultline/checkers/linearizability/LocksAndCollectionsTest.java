@@ -42,7 +42,7 @@ class LocksAndCollectionsTest {
     }
 
     @Test
-    void leavesRoomForATokenThatNobodyWasTold() {
+    void allowsForATokenWhoseReplyWasLost() {
       assertThat(possible("acquire -> 3", "release", "acquire lost", "release 9")).isTrue();
       assertThat(possible("acquire -> 3", "release", "acquire lost", "release 4")).isTrue();
       assertThat(possible("acquire -> 3", "release", "acquire lost", "release 3")).isFalse();
@@ -85,7 +85,7 @@ class LocksAndCollectionsTest {
     }
 
     @Test
-    void tellsWhatMatters() {
+    void classifiesItsOperations() {
       assertThat(model.isReadOnly(Told.call("read"))).isTrue();
       assertThat(model.isReadOnly(Told.call("add 1"))).isFalse();
       assertThat(model.isBlind(Told.call("add 1"))).isTrue();
@@ -125,7 +125,7 @@ class LocksAndCollectionsTest {
     }
 
     @Test
-    void mayTellWhetherItChanged() {
+    void addMayReturnWhetherTheSetChanged() {
       assertThat(possible("add 1 -> true", "add 1 -> false", "read -> [1]")).isTrue();
       assertThat(possible("add 1 -> false")).isFalse();
       assertThat(possible("add 1", "add 1 -> true")).isFalse();
@@ -141,7 +141,7 @@ class LocksAndCollectionsTest {
     }
 
     @Test
-    void tellsWhatMatters() {
+    void classifiesItsOperations() {
       assertThat(model.isReadOnly(Told.call("read -> []"))).isTrue();
       assertThat(model.isReadOnly(Told.call("contains 1 -> true"))).isTrue();
       assertThat(model.isReadOnly(Told.call("add 1"))).isFalse();
@@ -189,7 +189,7 @@ class LocksAndCollectionsTest {
   }
 
   @Test
-  void toPutSomethingIsBlindAndToTakeItOnlyIfNobodyWasToldWhat() {
+  void enqueuesAreBlindAndDequeuesOnlyIfUnanswered() {
     Model<?> queue = OneKey.model("queue");
     assertThat(queue.isBlind(Told.call("enqueue 1"))).isTrue();
     assertThat(queue.isBlind(Told.call("dequeue lost"))).isTrue();
@@ -239,7 +239,7 @@ class LocksAndCollectionsTest {
   }
 
   @Test
-  void whatMayChooseIsInAllPossibleStatesAtOnce() {
+  void aNondeterministicModelTracksAllPossibleStates() {
     Model<Set<String>> coin = new Coin().asModel();
     assertThat(coin.name()).isEqualTo("coin");
     assertThat(Told.isPossible(coin, "look -> \"heads\"")).isTrue();

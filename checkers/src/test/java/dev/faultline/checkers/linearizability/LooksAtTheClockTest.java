@@ -121,7 +121,7 @@ class LooksAtTheClockTest {
   }
 
   @Test
-  void whoeverGathersTheOperationsOfAKey() {
+  void collectingTheOperationsOfAKey() {
     Script script = new Script();
     for (int i = 0; i < MANY; i++) {
       script.did(0, "write", "1");

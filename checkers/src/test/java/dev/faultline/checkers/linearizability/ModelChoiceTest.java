@@ -31,7 +31,7 @@ class ModelChoiceTest {
   }
 
   @Test
-  void theFunctionsOfAHistoryTell() {
+  void theModelFollowsFromTheOperationNames() {
     assertThat(suggested(new Script().did(0, "write", "1"))).isEqualTo("cas-register");
     assertThat(suggested(new Script().did(0, "cas", "[1,2]"))).isEqualTo("cas-register");
     assertThat(suggested(new Script().did(0, "append", "\"a\""))).isEqualTo("append-kv");
@@ -46,7 +46,7 @@ class ModelChoiceTest {
   }
 
   @Test
-  void whatIsAddedToAndReadAsAListIsASet() {
+  void addsAndListReadsSuggestASet() {
     assertThat(suggested(new Script().did(0, "add", "1").did(0, "read", "[1]"))).isEqualTo("set");
     assertThat(suggested(new Script().did(0, "add", "1").did(0, "read", "1"))).isEqualTo("counter");
     assertThat(suggested(new Script().did(0, "read", "[1]"))).isEqualTo("cas-register");

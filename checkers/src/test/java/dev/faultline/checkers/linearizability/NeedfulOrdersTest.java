@@ -135,7 +135,7 @@ class NeedfulOrdersTest {
   }
 
   @Test
-  void whatWasRefusedDidNotHappen() {
+  void aFailedOperationHasNoEffect() {
     Script refusedAcquire =
         new Script()
             .did(0, "acquire", "null")
@@ -153,7 +153,7 @@ class NeedfulOrdersTest {
   }
 
   @Test
-  void aTransactionThatWasRefusedBecauseOfARevisionTellsNothing() {
+  void aTransactionRejectedByARevisionCheckConstrainsNothing() {
     Script script =
         new Script()
             .did(0, "txn", "[[\"w\",\"x\",1]]")

@@ -135,7 +135,7 @@ class NondeterministicModelTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void whatItTellsOfItselfChangesNoVerdict(boolean single) {
+  void optionalModelHintsChangeNoVerdict(boolean single) {
     Dice dice = new Dice(single);
     Model<Set<List<Long>>> silent = new Silent(dice).asModel();
     Random random = new Random(single ? 1 : 2);

@@ -148,7 +148,7 @@ class ObjectAnomaliesTest {
     }
 
     @Test
-    void givesWhatSomebodyOnlyTriesToPutInLater() {
+    void returnsAnElementWhoseLaterEnqueueFails() {
       script.did(1, "dequeue", "null", "5").invoke(0, "enqueue", "5").fail(0, "busy");
       Sentences.check(ObjectAnomaly.GARBAGE_READ, violation("queue", script));
     }
@@ -235,7 +235,7 @@ class ObjectAnomaliesTest {
     }
 
     @Test
-    void tellsNothingWhereThereIsNoCondition() {
+    void anUnconditionalWriteThatFailsConstrainsNothing() {
       script.did(0, "write", "1", "[1,1]").invoke(1, "write", "2");
       script.fail(1, "compare-failed").did(2, "read", "[1,1]");
       assertThat(verdict("versioned-register")).isEqualTo("VALID");

@@ -169,7 +169,7 @@ class OrderTest {
   }
 
   @Test
-  void whatIsNoOrderIsNotShown() {
+  void anInvalidWitnessOrderIsNotShown() {
     Script script = new Script().did(0, "inc", "1").did(0, "inc", "2").did(0, "inc", "3");
     List<List<Integer>> wrongOnes =
         List.of(List.of(1, 0, 2), List.of(0, 1), List.of(0, 1, 2, 2), List.of(0, 0, 1, 2));

@@ -63,7 +63,7 @@ class ReportTest {
   }
 
   @Test
-  void nothingToldIsNotValid() {
+  void noObservationsIsNotValid() {
     report.searched(key("a", 0, new SearchResult.Linearizable(0, 0)));
     assertThat(report.result().verdict()).isEqualTo(Report.NOTHING_TESTED);
   }
@@ -83,7 +83,7 @@ class ReportTest {
   }
 
   @Test
-  void whatIsUnderstoodFastestComesFirstAndOfEqualsWhatHappenedFirst() {
+  void findingsAreSortedBySizeAndThenByTime() {
     for (Finding finding :
         List.of(
             finding("d", 1, 2, 3), finding("c", 8, 9), finding("b", 2, 5), finding("a", 3, 6))) {
@@ -136,7 +136,7 @@ class ReportTest {
   }
 
   @Test
-  void ordersAreToldByKey() {
+  void ordersAreReportedByKey() {
     report.ordered("b", new int[] {2, 0});
     report.ordered(null, new int[] {1});
     assertThat(report.result().details().members().get("orders"))

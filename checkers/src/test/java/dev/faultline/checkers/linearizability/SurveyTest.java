@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SurveyTest {
 
   @Test
-  void tellsClientsEventsAndTheFaultsApart() {
+  void countsClientEventsAndFaultsSeparately() {
     Survey survey = new Survey(Set.of(), Limits.NONE);
     Script script = new Script().nemesis("start", "1").key("a").did(0, "write", "1");
     assertThat(seen(survey, script.key(null).did(0, "write", "2").nemesis("stop", "1")))

@@ -156,7 +156,7 @@ class LogsCheckerTest {
       "java.lang.IllegalStateException: TxnRequest was answered with Put";
 
   @Test
-  void aMistakeOfTheServerThatAClientWasToldOfIsAViolation() throws IOException {
+  void anInternalErrorReturnedToAClientIsAViolation() throws IOException {
     log(
         "n1",
         List.of(
@@ -191,7 +191,7 @@ class LogsCheckerTest {
         "UNKNOWN: java.util.concurrent.RejectedExecutionException: shutting down",
         "INTERNAL: " + MISTAKE, // which only the client's own library knows of
       })
-  void whatFaultsBringAboutIsNoMistakeOfTheServer(String error) throws IOException {
+  void errorsCausedByFaultsAreNotViolations(String error) throws IOException {
     log("n1", List.of("12:00:00 ERROR java.io.IOException: Connection reset by peer"));
     assertThat(check(failing(error), logs).verdict()).isEqualTo(Verdict.valid());
   }

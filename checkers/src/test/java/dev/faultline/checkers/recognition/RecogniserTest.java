@@ -72,7 +72,7 @@ class RecogniserTest {
             + " semaphore, mutex",
         "read null -> 1; frob null -> 1|''",
       })
-  void shapesTell(String operations, String expected) {
+  void modelsAreRecognisedByOperationShapes(String operations, String expected) {
     Script script = new Script();
     for (String operation : operations.split("; ", -1)) {
       String[] parts = operation.split(" -> ", -1);

@@ -40,7 +40,7 @@ class InstanceCheckerTest {
   }
 
   @Test
-  void whoLivesIsNotMissing() {
+  void anInstanceWithAValidLeaseMustNotBeMissing() {
     assertThat(judge(read(registered(), 2_000, 2_100, "{}", 3)))
         .containsExactly(
             "client 2 did not find i1 at 2.100 s, although client 1 had renewed it at 1.000 s for 2.0"
@@ -60,7 +60,7 @@ class InstanceCheckerTest {
   }
 
   @Test
-  void whoRenewsInTimeIsTold() {
+  void aTimelyRenewalMustSucceed() {
     Script renewed = registered().at(2_000).invoke(1, "renew", "\"i1\"").at(2_100).ok(1);
     assertThat(judge(read(renewed, 3_500, 3_600, "{}", 3))).hasSize(1);
     Script refused =
@@ -72,7 +72,7 @@ class InstanceCheckerTest {
   }
 
   @Test
-  void whoLeftIsNotFound() {
+  void anInstanceThatLeftMustNotBeFound() {
     Script left =
         registered()
             .at(1_500)
@@ -88,7 +88,7 @@ class InstanceCheckerTest {
 
   /** A new leader begins to count anew, so that calm has to last. */
   @Test
-  void whoDiedLongAgoIsNotFoundOnceAllIsCalm() {
+  void anExpiredInstanceMustDisappearWithoutFaults() {
     assertThat(judge(found(served(registered(), 1_400, 9_000), 9_050))).isEmpty();
     assertThat(judge(found(served(registered(), 1_400, 9_100), 9_200)))
         .containsExactly(
@@ -97,7 +97,7 @@ class InstanceCheckerTest {
 
   /** Without a leader nobody ends a lease. */
   @Test
-  void whoDiedMayStayWhileTheClusterMayHaveNoLeader() {
+  void anExpiredInstanceMayStayWhileTheClusterMayHaveNoLeader() {
     Script silent = served(served(registered(), 1_400, 4_000), 5_000, 9_100);
     assertThat(judge(found(silent, 9_200))).isEmpty();
     Script refusing =
@@ -110,7 +110,7 @@ class InstanceCheckerTest {
   }
 
   @Test
-  void whoAsksForARenewalMayHaveGotIt() {
+  void anUnansweredRenewalMayHaveSucceeded() {
     Script renewing = registered().invoke(1, "renew", "\"i1\"");
     assertThat(judge(found(served(renewing, 1_400, 9_100), 9_200))).isEmpty();
   }
@@ -128,7 +128,7 @@ class InstanceCheckerTest {
   }
 
   @Test
-  void nobodyIsToldThatSomebodyIsGoneWhoLives() {
+  void aWatchMustNotReportALiveInstanceAsGone() {
     Script script = registered().at(1_300).invoke(2, "watch", "1");
     assertThat(judge(script.ok(2, "[[2,{\"i1\":1}],[3,{\"i1\":null}]]")))
         .containsExactly(
@@ -146,7 +146,7 @@ class InstanceCheckerTest {
 
   /** The store may have looked at each request at any moment between its two events. */
   @Test
-  void whatIsMissingIsThatWhichNoMomentsExplain() {
+  void missingInstancesAgreeWithABruteForceSearchOverTimes() {
     RandomGenerator random = new SplittableRandom(1);
     int explained = 0;
     for (int i = 0; i < 5_000; i++) {

@@ -24,7 +24,7 @@ class ReportedWatchesTest {
   @TempDir Path directory;
 
   @Test
-  void aWatchIsToldOfEveryPutBeforeTheLastThatItSaw() throws IOException {
+  void aWatchMustDeliverEveryPutBeforeItsLastEvent() throws IOException {
     assertThat(judge(true, 2, PUT_2 + "," + PUT_3 + "," + PUT_4))
         .startsWith("VALID linearizable as etcd-kv")
         .endsWith("; 1 watch consistent with them");
@@ -39,7 +39,7 @@ class ReportedWatchesTest {
   }
 
   @Test
-  void whatItIsToldIsTrueAndInOrder() throws IOException {
+  void watchEventsMustBeGenuineAndInOrder() throws IOException {
     assertThat(judge(true, 2, PUT_2 + "," + event("b", "9", 3)))
         .startsWith("INVALID")
         .contains("delivered b=\"9\" at revision 3, but that revision wrote b=\"2\"");

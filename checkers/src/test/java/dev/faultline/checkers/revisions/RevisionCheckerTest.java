@@ -43,7 +43,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void aWatchThatIsToldAllIsValid() {
+  void aCompleteWatchIsValid() {
     CheckResult result =
         check(
             store()
@@ -73,7 +73,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void whatIsToldTwiceOrInHalvesIsFound() {
+  void repeatedAndPartialEventsAreFound() {
     assertThat(watched("4", "[[4,{\"a\":3}],[4,{\"a\":3}]]"))
         .startsWith("Repeated watch event: client 7's watch delivered a=3 at revision 4 twice");
     assertThat(watched("5", "[[5,{\"a\":4}],[5,{\"b\":5}]]"))
@@ -104,7 +104,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void whatWasNeverThereIsFound() {
+  void eventsThatWereNeverWrittenAreFound() {
     assertThat(watched("7", "[[7,{\"a\":99}]]"))
         .isEqualTo(
             "Garbage read: client 7's watch delivered a=99 at revision 7, but no client wrote that value");
@@ -206,7 +206,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void whoWasRefusedMayTryAgain() {
+  void aFailedWriteMayBeRetried() {
     Script script = new Script().key(null).invoke(1, "write", "{\"a\":1}").fail(1, "not-sent");
     write(script, 1, "{\"a\":1}", 2);
 
@@ -215,7 +215,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void whatIsWrittenTwiceTellsNotWhoWroteIt() {
+  void aValueWrittenTwiceMakesTheVerdictUnknown() {
     Script script = new Script().key(null);
     write(script, 1, "{\"a\":1}", 2);
     write(script, 1, "{\"a\":1}", 3);
@@ -238,7 +238,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void whatAReadFoundIsNotMissedByWhoIsToldAll() {
+  void aWatchMustDeliverAChangeThatAReadObserved() {
     Script script = read(answeredAndLost("{\"a\":2}"), 3, "{\"a\":2}", 3);
     Sentences.check(
         RevisionAnomaly.MISSED_CHANGE,
@@ -266,7 +266,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void whoDeletesWhatIsNotThereHasNoRevisionOfItsOwn() {
+  void deletingAMissingKeyCreatesNoRevision() {
     Script script = store();
     write(script, 3, "{\"b\":null}", 6);
     write(script, 3, "{\"c\":null}", 6);
@@ -279,7 +279,7 @@ class RevisionCheckerTest {
   }
 
   @Test
-  void whoeverSeesADeletionShowsThatItFoundSomething() {
+  void aDeleteEventShowsThatTheKeyExisted() {
     Script script = answeredAndLost("{\"a\":null}");
     write(script, 3, "{\"a\":null,\"b\":3}", 4);
     script.did(7, "watch", "3", "[[4,{\"a\":null,\"b\":3}]]");
@@ -298,7 +298,7 @@ class RevisionCheckerTest {
 
   /** Nothing is wrong with the store where only its client left out what it was told. */
   @Test
-  void whatCannotBeUnderstoodProvesNothing() {
+  void malformedOperationsProveNothing() {
     Script silent = new Script().key(null).did(3, "write", "{\"a\":null}");
     for (Script script :
         List.of(

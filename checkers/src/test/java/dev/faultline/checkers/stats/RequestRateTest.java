@@ -41,7 +41,7 @@ class RequestRateTest {
   }
 
   @Test
-  void whatWasPlannedIsEnough() throws IOException {
+  void thePlannedRateIsNotShort() throws IOException {
     History history =
         read(MAIN + FOUR_OPERATIONS + ONE_MORE_AFTER_HEALING.formatted(1_000_000_000));
 
@@ -50,7 +50,7 @@ class RequestRateTest {
   }
 
   @Test
-  void isNotKnownOfAHistoryThatDoesNotTellItsRate() throws IOException {
+  void isUnknownIfTheHistoryRecordsNoRate() throws IOException {
     String older = MAIN.replace(",\"rate\":4", "");
 
     assertThat(RequestRate.of(read(older + ONE_MORE_AFTER_HEALING.formatted(1)))).isEmpty();

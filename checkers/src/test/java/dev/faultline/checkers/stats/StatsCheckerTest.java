@@ -155,7 +155,7 @@ class StatsCheckerTest {
   }
 
   @Test
-  void whatTheNemesisSawIsTheReason() {
+  void theReasonComesFromTheNemesis() {
     String skipped =
         "{\"id\":\"%s\",\"fault\":\"kill\",\"effect\":\"skipped\",\"seen\":\"no leader was"
             + " found\"}";
@@ -170,7 +170,7 @@ class StatsCheckerTest {
   }
 
   @Test
-  void ofManyReasonsTheCommonestIsToldOnceAndWhoLedIsNone() {
+  void theMostCommonReasonIsReportedOnceWithoutTheLeader() {
     String kill = "{\"id\":\"f%s\",\"fault\":\"kill\",\"effect\":\"%s\",\"seen\":\"%s\"}";
     Script script =
         new Script()

@@ -16,7 +16,7 @@ class AccessTest {
   }
 
   @Test
-  void whoHasWrittenReadsWhatIsItsOwn() {
+  void readingOnesOwnWriteIsNotAnExternalRead() {
     assertThat(accesses("x", "0 ok w x 1; r x 1")).containsExactly("T0 read nothing, left 1");
   }
 

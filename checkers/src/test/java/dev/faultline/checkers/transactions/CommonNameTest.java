@@ -36,7 +36,7 @@ class CommonNameTest {
   }
 
   @Test
-  void whoOverwritesWithoutHavingReadLosesNoUpdate() {
+  void aBlindOverwriteIsNotALostUpdate() {
     assertNamed(
         "Anti-dependency cycle (G-single-item): ",
         Txns.lists("0 ok r x []; append x 2", "1 ok append x 1").then("2 ok r x [1,2]"));
@@ -66,7 +66,7 @@ class CommonNameTest {
   }
 
   @Test
-  void whatWasNotCommittedWasReadOrOverwritten() {
+  void namesDirtyReadsAndDirtyWrites() {
     assertNamed(
         "Dirty read (G1a): T1 saw T2's append of 1 to x, but T2 failed",
         Txns.lists("0 fail append x 1", "1 ok r x [1]"));
@@ -94,7 +94,7 @@ class CommonNameTest {
   }
 
   @Test
-  void whatHadBeenWrittenBeforeWasMissed() {
+  void namesStaleReads() {
     assertNamed(
         "Stale read (G-single-item-realtime): ", Txns.lists("0 ok append x 1").then("1 ok r x []"));
     assertNamed(

@@ -74,7 +74,7 @@ class CycleExplainerTest {
   }
 
   @Test
-  void theSpanBetweenThemIsToldWhereItIsKnown() {
+  void theTimeBetweenTransactionsIsReportedIfKnown() {
     Transactions transactions = new Transactions(Workload.WR);
     int x = transactions.versions.key(Json.of("x"));
     transactions.begin(new Transaction(0, 0, 1, EventType.OK, 1_000_000, 5_000_000));

@@ -113,7 +113,7 @@ class CyclesTest {
   }
 
   @Test
-  void whatFailedOrNeverCameDependsOnNothingInTime() {
+  void failedTransactionsHaveNoRealTimeEdges() {
     Txns txns = Txns.lists("0 fail append x 1").then("1 ok r x []").then("2 ok append x 2");
     assertThat(txns.anomalies(STRICT_SERIALIZABLE)).isEmpty();
   }

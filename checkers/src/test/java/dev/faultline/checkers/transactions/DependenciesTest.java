@@ -27,7 +27,7 @@ class DependenciesTest {
   }
 
   @Test
-  void whatNobodySawComesAfterAllThatWasSeen() {
+  void unobservedAppendsFollowAllObservedOnes() {
     Txns txns = Txns.lists("0 ok append x 1", "1 ok append x 2", "2 ok append x 3", "3 ok r x [1]");
     assertThat(txns.dependencies())
         .containsExactly(
@@ -39,7 +39,7 @@ class DependenciesTest {
   }
 
   @Test
-  void whoeverDidNotSeeAllOfItDependsOnlyOnTheNext() {
+  void aReadOfAPrefixAntiDependsOnlyOnTheNextAppend() {
     Txns txns =
         Txns.lists(
             "0 ok append x 1",
@@ -67,7 +67,7 @@ class DependenciesTest {
   }
 
   @Test
-  void whatWasSeenOfAnUnknownOutcomeHappened() {
+  void anObservedIndeterminateAppendCommitted() {
     Txns txns = Txns.lists("0 ok append x 1", "1 info append x 2", "2 ok r x [1,2]");
     assertThat(txns.dependencies()).contains("T0 ww T1 by 0, 0", "T1 wr T2 by 0, 0");
   }

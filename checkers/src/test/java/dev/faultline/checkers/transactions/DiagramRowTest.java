@@ -85,7 +85,7 @@ class DiagramRowTest {
   }
 
   @Test
-  void whatIsFoldedShowsOnHover() {
+  void foldedOperationsShowOnHover() {
     ParsedSvg.Text folded = draw(row(appends(7), Set.of(3, 4, 5, 6))).text("+3");
     assertThat(folded.whole()).isEqualTo("[append x 0] [append x 1] [append x 2]");
     assertThat(folded.colour()).isEqualTo("#777");

@@ -104,7 +104,7 @@ class DiagramTest {
 
   /** What does not fit beside its arrow goes on in the next line, and the next row makes room. */
   @Test
-  void aLongReasonIsToldWhole() throws IOException {
+  void aLongReasonIsNotTruncated() throws IOException {
     String key =
         "a key whose name is a sentence of nearly a hundred characters, as some people have";
     ParsedSvg drawing = new ParsedSvg(only(check(ring(3, 2, key))).svg());

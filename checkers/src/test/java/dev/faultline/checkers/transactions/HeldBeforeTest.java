@@ -29,7 +29,7 @@ class HeldBeforeTest {
         "APPEND | r 2 null, r 1 [7,8], append 1 9, r 1 [7,8,9] | INVALID | saw 7 in 1",
         "APPEND | append 1 9, r 1 [9,7] | INVALID | saw 7 in 1",
       })
-  void whatWasThereIsToldFromGarbage(
+  void preexistingValuesAreDistinguishedFromGarbage(
       Workload workload, String operations, String verdict, String told) {
     Script script = new Script().key(null);
     for (String operation : operations.split(", ", -1)) {

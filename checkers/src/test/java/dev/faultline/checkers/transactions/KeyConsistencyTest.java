@@ -59,7 +59,7 @@ class KeyConsistencyTest {
 
   @ParameterizedTest
   @EnumSource(names = {"SERIALIZABLE", "SNAPSHOT_ISOLATION", "READ_COMMITTED"})
-  void whoReadsAVersionWritesALaterOne(ConsistencyModel model) {
+  void aWriteFollowsTheVersionThatItsTransactionRead(ConsistencyModel model) {
     CheckResult result =
         TransactionScript.registers(
             model,
@@ -91,7 +91,7 @@ class KeyConsistencyTest {
   }
 
   @Test
-  void listsThatAreSaidToBeLinearizableMustNotGoBack() {
+  void listsDeclaredLinearizableMustNotGoBack() {
     ConsistencyModel model = ConsistencyModel.SERIALIZABLE;
     String[] lost = {"0 ok [append x 1]", "1 ok [r x []]"};
     String[] shorter = {
@@ -120,7 +120,7 @@ class KeyConsistencyTest {
   }
 
   @Test
-  void aListThatIsSaidToBeLinearizableIsNotEmptyAgainForOneWhoAppends() {
+  void aListDeclaredLinearizableCannotBecomeEmptyAgain() {
     String[] history = {"0 ok [append x 1]", "1 ok [r x []] [append x 2]", "0 ok [r x [1 2]]"};
     ConsistencyModel model = ConsistencyModel.READ_COMMITTED;
     TransactionOptions vouching =

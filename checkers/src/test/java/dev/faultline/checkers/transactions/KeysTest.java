@@ -79,7 +79,7 @@ class KeysTest {
   }
 
   @Test
-  void whatIsImportedFromEdnKeepsThemApart() throws IOException {
+  void keysImportedFromEdnStayDistinct() throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("history.edn"),

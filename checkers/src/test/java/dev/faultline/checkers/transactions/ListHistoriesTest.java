@@ -41,7 +41,7 @@ class ListHistoriesTest {
 
   /** If the second transaction was aborted, then only an aborted write was read. */
   @Test
-  void whatNeedsATransactionOfUnknownOutcomeIsNoDirtyWrite() {
+  void aCycleThroughAnIndeterminateTransactionIsNoDirtyWrite() {
     Txns lost = Txns.lists("0 ok append x 1; r x [2,1]", "1 info append x 2; append x 3");
     assertThat(lost.anomalies()).isEqualTo(Map.of("G1c", 1));
     assertThat(lost.anomalies(ConsistencyModel.READ_UNCOMMITTED)).isEqualTo(Map.of("G1c", 1));
@@ -57,7 +57,7 @@ class ListHistoriesTest {
   }
 
   @Test
-  void nobodySeesHisFuture() {
+  void aTransactionCannotReadItsOwnLaterAppend() {
     Txns txns = Txns.lists("0 ok r x [1]; append x 1");
     assertThat(txns.anomalies()).containsOnlyKeys("future-read");
     assertThat(txns.texts()).containsExactly("T1 saw 1 in x before T1 itself appended it");
@@ -71,7 +71,7 @@ class ListHistoriesTest {
   }
 
   @Test
-  void whatWasAbortedIsNotThere() {
+  void abortedAppendsMustNotBeRead() {
     Txns seen = Txns.lists("0 fail append x 1", "1 ok r x [1]");
     assertThat(seen.anomalies()).isEqualTo(Map.of("G1a", 1));
     assertThat(seen.texts()).containsExactly("T1 saw T2's append of 1 to x, but T2 failed");
@@ -98,7 +98,7 @@ class ListHistoriesTest {
   }
 
   @Test
-  void nobodyBuildsOnWhatWasAborted() {
+  void abortedAppendsMustNotPrecedeCommittedOnes() {
     Txns txns =
         Txns.lists("0 fail append x 1", "1 ok append x 2", "2 ok append x 3", "3 ok r x [1,2,3]");
     assertThat(txns.anomalies()).containsEntry("dirty-update", 1);
@@ -129,7 +129,7 @@ class ListHistoriesTest {
   }
 
   @Test
-  void whatNobodyAppendedIsGarbage() {
+  void anElementThatWasNeverAppendedIsGarbage() {
     Txns txns = Txns.lists("0 ok append x 1", "1 ok r x [1,7]");
     assertThat(txns.anomalies()).isEqualTo(Map.of("garbage-read", 1));
     assertThat(txns.texts()).containsExactly("T1 saw 7 in x, but no transaction appended it");

@@ -21,7 +21,7 @@ class LostWritesTest {
   /** Four hundred million anti-dependencies, of which the first two tell enough. */
   @ParameterizedTest
   @EnumSource(Workload.class)
-  void oneCycleOfTwoSaysItAll(Workload workload) {
+  void lostWritesAreReportedAsOneCycleOfTwo(Workload workload) {
     Transactions transactions = new Transactions(workload);
     for (int i = 0; i < WRITES; i++) {
       int key = transactions.versions.key(Json.of("x"));

@@ -51,7 +51,7 @@ class MicroOperationsTest {
   }
 
   @Test
-  void whatWasReadIsKnownOnlyFromAnAnswer() {
+  void onlyCompletedTransactionsHaveKnownReads() {
     Transactions transactions =
         Txns.lists("0 fail r x [1]", "0 info r x null", "0 info r x []", "0 ok r x null")
             .transactions();

@@ -21,7 +21,7 @@ class OutOfTimeTest {
 
   @ParameterizedTest
   @EnumSource(Workload.class)
-  void nobodyKnowsWhatWasNotLookedAt(Workload workload) {
+  void runningOutOfTimeGivesUnknown(Workload workload) {
     Transactions transactions = inTurn(workload).transactions();
     int looks = looks(transactions, Integer.MAX_VALUE, "VALID");
     assertThat(looks).as("looks at the clock").isGreaterThan(8);
@@ -33,7 +33,7 @@ class OutOfTimeTest {
 
   @ParameterizedTest
   @EnumSource(Workload.class)
-  void whatNeedsNoSearchIsFoundAllTheSame(Workload workload) {
+  void anomaliesThatNeedNoSearchAreStillFound(Workload workload) {
     Txns txns = inTurn(workload);
     txns.then("1 fail " + workload.write() + " z 1")
         .then("1 ok r z " + (workload == Workload.WR ? "1" : "[1]"));

@@ -35,7 +35,7 @@ class RecordedReadsTest {
   }
 
   @Test
-  void whatIsStillToBeReadMayBeLeftOut() throws IOException {
+  void anInvocationMayOmitTheValuesOfReads() throws IOException {
     String withNil =
         """
         {:process 1, :type :invoke, :f :txn, :value [[:r :x nil] [:append :y 1]]}

@@ -58,14 +58,14 @@ class RegisterHistoriesTest {
   }
 
   @Test
-  void nobodySeesHisFuture() {
+  void aTransactionCannotReadItsOwnLaterWrite() {
     Txns txns = Txns.registers("0 ok r x 1; w x 1");
     assertThat(txns.anomalies()).containsOnlyKeys("future-read");
     assertThat(txns.texts()).containsExactly("T1 saw 1 in x before T1 itself wrote it");
   }
 
   @Test
-  void whatWasAbortedIsNotThere() {
+  void abortedWritesMustNotBeRead() {
     Txns txns = Txns.registers("0 fail w x 1", "1 ok r x 1");
     assertThat(txns.anomalies()).isEqualTo(Map.of("G1a", 1));
     assertThat(txns.texts()).containsExactly("T1 saw T2's write of 1 to x, but T2 failed");
@@ -87,7 +87,7 @@ class RegisterHistoriesTest {
   }
 
   @Test
-  void whatNobodyWroteIsGarbage() {
+  void aValueThatWasNeverWrittenIsGarbage() {
     Txns txns = Txns.registers("0 ok w y 7", "1 ok r x 7");
     assertThat(txns.anomalies()).isEqualTo(Map.of("garbage-read", 1));
     assertThat(txns.texts()).containsExactly("T1 saw 7 in x, but no transaction wrote it");
@@ -105,7 +105,7 @@ class RegisterHistoriesTest {
   }
 
   @Test
-  void whatWasWrittenTwiceIsOfConcernOnlyIfItWasRead() {
+  void aValueWrittenTwiceIsAProblemOnlyIfItWasRead() {
     assertThat(problems(Txns.registers("0 ok w x 1", "1 ok w x 1", "2 ok w x 2; r x 2"))).isZero();
     Txns read = Txns.registers("0 ok w x 1", "1 ok w x 1", "2 ok r x 1");
     assertThat(problems(read)).isEqualTo(1);
@@ -114,14 +114,14 @@ class RegisterHistoriesTest {
   }
 
   @Test
-  void whoeverReadTheInitialStateComesBeforeEveryWrite() {
+  void aReadOfTheInitialStatePrecedesEveryWrite() {
     Txns txns = Txns.registers("0 ok w x 1", "1 ok r x null", "2 ok r x 1", "3 ok w x 2");
     assertThat(txns.dependencies())
         .containsExactly("T0 wr T2 by 0, 0", "T1 rw T0 by 0, 0", "T1 rw T3 by 0, 0");
   }
 
   @Test
-  void revisionsTellTheOrderOfVersions() {
+  void revisionsDetermineTheOrderOfVersions() {
     Txns txns =
         Txns.registers(
             "0 ok w x 1 @5", "1 ok w x 2 @3", "2 ok r x 2 @3", "3 ok w x 3 @9", "4 ok r x null");
@@ -210,7 +210,7 @@ class RegisterHistoriesTest {
   }
 
   @Test
-  void whatCannotBeToldApartBreaksNoOrder() {
+  void ambiguousVersionsDoNotBreakTheOrder() {
     Txns txns =
         Txns.registers("0 ok w x 1", "1 ok w x 2", "2 ok w x 9", "3 ok w x 9")
             .then("4 ok r x 1")

@@ -51,38 +51,38 @@ class RevisionsTest {
   }
 
   @Test
-  void whatATransactionReadIsOlderThanWhatItWrote() {
+  void aTransactionReadsOlderVersionsThanItWrites() {
     assertThat(Txns.registers("0 ok r z 3; w x 1 @5", "1 ok w z 3", "2 ok w z 4 @4").dependencies())
         .containsExactly("T1 wr T0 by 0, 0");
   }
 
   @Test
-  void whatIsToldOfAnIntermediateVersionSaysNothing() {
+  void theRevisionOfAnIntermediateVersionIsIgnored() {
     Txns txns = Txns.registers("0 ok w x 1 @5; w x 2 @6", "1 ok w x 3 @4", "2 ok r x 1 @9");
     assertThat(txns.anomalies()).isEqualTo(Map.of("G1b", 1));
     assertThat(txns.dependencies()).containsExactly("T1 ww T0 by 0, 1");
   }
 
   @Test
-  void whatIsToldOfAValueThatWasWrittenTwiceSaysNothing() {
+  void theRevisionOfAValueWrittenTwiceIsIgnored() {
     assertThat(Txns.registers("0 ok w x 1 @5", "1 ok w x 1 @6", "2 ok r x 1 @6").anomalies())
         .isEmpty();
   }
 
   @Test
-  void whatIsToldOfTheInitialStateSaysNothing() {
+  void theRevisionOfTheInitialStateIsIgnored() {
     assertThat(Txns.registers("0 ok r x null @5", "1 ok w x 1 @6").dependencies())
         .containsExactly("T0 rw T1 by 0, 0");
   }
 
   @Test
-  void whoWasToldNothingContradictsNobody() {
+  void aReadWithoutARevisionContradictsNothing() {
     assertThat(Txns.registers("0 ok w x 1 @5", "1 ok r x 1", "2 ok r x 1 @5").anomalies())
         .isEmpty();
   }
 
   @Test
-  void bothThatWereToldAreNamed() {
+  void bothTransactionsWithConflictingRevisionsAreNamed() {
     List<AnomalyCollector.Found> instances =
         Txns.registers("0 ok w y 9", "1 ok w x 1 @5", "2 ok r x 1 @5", "3 ok r x 1 @6")
             .check(TransactionOptions.standard())

@@ -41,7 +41,7 @@ class SvgTest {
   }
 
   @Test
-  void whatIsNoCharacterOfXmlIsReplaced() {
+  void charactersThatXmlForbidsAreReplaced() {
     svg.text(0, 0, "#000", "\u001f \ud7ff\ud800\ue000\ufffd\ufffe\uffff🙂\udfff", "");
     assertThat(drawn()).endsWith(">\ufffd \ud7ff\ufffd\ue000\ufffd\ufffd\ufffd🙂\ufffd</text>");
   }

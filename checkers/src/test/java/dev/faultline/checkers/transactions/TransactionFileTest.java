@@ -78,7 +78,7 @@ class TransactionFileTest {
   }
 
   @Test
-  void tellsThatTheFileIsCutOff() throws IOException {
+  void reportsThatTheFileIsCutOff() throws IOException {
     String torn = WRITE_SKEW.substring(0, WRITE_SKEW.length() - 9);
     assertThat(sameBothWays(torn).details().members())
         .containsEntry(TransactionChecker.CUT_OFF_AFTER, Json.of(6));
@@ -146,7 +146,7 @@ class TransactionFileTest {
 
   /** Clients that were told nothing have nothing to write down but what they asked for. */
   @Test
-  void whatBecameOfATransactionMayBeAllThatIsKnownOfIt() throws IOException {
+  void aCompletionMayOmitTheMicroOperations() throws IOException {
     String lines =
         """
         {"process":0,"type":"invoke","f":"txn","value":[["append","x",1]]}
@@ -180,7 +180,7 @@ class TransactionFileTest {
   }
 
   @Test
-  void tellsRevisionsBothWays() throws IOException {
+  void bothReadersAgreeOnRevisions() throws IOException {
     // In etcd's order 2 came before 1, and the reader was done with 2 before 1 was read.
     String lines =
         """

@@ -47,7 +47,7 @@ class TransactionReaderTest {
   }
 
   @Test
-  void whatNeverCompletedComesLastInTheOrderOfItsInvocations() throws IOException {
+  void incompleteTransactionsComeLastInInvocationOrder() throws IOException {
     Transactions read =
         read(
             event(70, "invoke", "[['append','x',7],['r','y',null]]")
@@ -64,7 +64,7 @@ class TransactionReaderTest {
   }
 
   @Test
-  void timesThatAreNotToldAreThoseOfTheEventBefore() throws IOException {
+  void aMissingTimeIsThatOfThePreviousEvent() throws IOException {
     Transactions read =
         read(
             INVOKED.replace("{", "{\"time\":5,")
@@ -87,7 +87,7 @@ class TransactionReaderTest {
         "{\"process\":1,\"type\":\"info\",\"f\":\"txn\",\"value\":null}\n",
         "{\"process\":\"nemesis\",\"type\":\"info\",\"value\":[]}\n",
       })
-  void whatDoesNotBelongIsAnErrorOfItsLine(String line) throws IOException {
+  void anInvalidEventIsReportedWithItsLine(String line) throws IOException {
     assertThatThrownBy(() -> read(INVOKED + COMPLETED + line))
         .isInstanceOf(HistoryFormatException.class)
         .hasMessageContaining(":3:");

@@ -27,7 +27,7 @@ class TransactionReportTest {
   };
 
   @Test
-  void aValidHistoryIsToldWithWhatWasLookedAt() {
+  void aValidResultSummarizesWhatWasChecked() {
     CheckResult result =
         report(
             TransactionOptions.standard(),
@@ -59,7 +59,7 @@ class TransactionReportTest {
   }
 
   @Test
-  void whatIsBrokenIsAViolationWithAnExampleForMachines() {
+  void aProhibitedAnomalyIsAViolationWithAJsonExample() {
     CheckResult result = report(TransactionOptions.of(SERIALIZABLE), Txns.lists(WRITE_SKEW));
     Finding finding = result.findings().getFirst();
     assertThat(finding.severity()).isEqualTo(Finding.Severity.VIOLATION);
@@ -83,7 +83,7 @@ class TransactionReportTest {
 
   /** Who asked for less is told what there was, as a warning, and that his model holds. */
   @Test
-  void whatIsAllowedIsAWarning() {
+  void anAllowedAnomalyIsAWarning() {
     CheckResult result = report(TransactionOptions.of(READ_COMMITTED), Txns.lists(WRITE_SKEW));
     assertThat(result.verdict().word()).isEqualTo("VALID");
     assertThat(result.findings())
@@ -143,7 +143,7 @@ class TransactionReportTest {
   }
 
   @Test
-  void aProofOfThreeEdgesIsToldWhole() {
+  void aCycleOfThreeEdgesIsDescribedInFull() {
     assertThat(claimOfRing(3))
         .isEqualTo(
             "Anti-dependency cycle (G2-item): 3 transactions form a cycle:"
@@ -153,7 +153,7 @@ class TransactionReportTest {
   }
 
   @Test
-  void ofALongerProofBeginningAndEndAreTold() {
+  void aLongerCycleIsDescribedByItsFirstAndLastEdge() {
     assertThat(claimOfRing(5))
         .isEqualTo(
             "Anti-dependency cycle (G2-item): 5 transactions form a cycle:"
@@ -162,7 +162,7 @@ class TransactionReportTest {
   }
 
   @Test
-  void aLongForkIsToldAsOne() {
+  void aLongForkIsNamedAsSuch() {
     CheckResult registers =
         report(
             TransactionOptions.of(ConsistencyModel.SNAPSHOT_ISOLATION),
@@ -195,7 +195,7 @@ class TransactionReportTest {
   }
 
   @Test
-  void whoAsksForAnomaliesAloneIsToldThatThereAreNone() {
+  void checkingOnlyAnomaliesReportsTheirAbsence() {
     CheckResult result =
         report(
             new TransactionOptions(
@@ -215,7 +215,7 @@ class TransactionReportTest {
   }
 
   @Test
-  void timeAndMemoryAreTold() {
+  void timeAndMemoryAreReported() {
     Txns txns = Txns.lists(WRITE_SKEW);
     TransactionAnalysis analysis = txns.check(TransactionOptions.standard());
     long minuteNanos = TimeUnit.MINUTES.toNanos(1);

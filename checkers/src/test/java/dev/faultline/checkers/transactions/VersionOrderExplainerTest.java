@@ -47,7 +47,7 @@ class VersionOrderExplainerTest {
   }
 
   @Test
-  void whoHadReadWhatItOverwroteIsNamed() {
+  void aWritesFollowReadsEdgeNamesItsRead() {
     assertShown(
         check(WFR, "1 ok [r x 1] [w x 2]", "0 ok [w x 1]"),
         "G0-realtime",
@@ -87,7 +87,7 @@ class VersionOrderExplainerTest {
   }
 
   @Test
-  void timesAreToldWhereThereAreTimes() throws IOException {
+  void timesAreShownIfTheHistoryHasThem() throws IOException {
     Path file =
         Files.writeString(
             directory.resolve("history.ndjson"),
@@ -101,7 +101,7 @@ class VersionOrderExplainerTest {
   }
 
   @Test
-  void aWayOverAnAbortedVersionIsToldStepByStep() {
+  void aPathThroughAnAbortedVersionIsExplainedStepByStep() {
     assertShown(
         check(
             LINEARIZABLE,

@@ -108,7 +108,7 @@ class ChaosTestTest {
   }
 
   @Test
-  void whatThisMachineCannotRunIsSkippedWithTheReason() {
+  void aTestThatThisMachineCannotRunIsSkippedWithTheReason() {
     kit(WithoutItsProgram.class)
         .execute()
         .containerEvents()

@@ -29,7 +29,7 @@ class ExampleProjectIT {
 
   /** What libraries log would stand here too, had the log not been quiet. */
   @Test
-  void itsTestsPassAndPrintNothingElse() throws Exception {
+  void theExamplePassesAndPrintsNothingElse() throws Exception {
     String path = System.getProperty("java.class.path");
     assertThat(run(compiled(), path)).isEqualTo("3 of 3 tests passed\n");
     assertThat(directory.resolve("target/faultline/latest/report.html")).exists();
@@ -39,7 +39,7 @@ class ExampleProjectIT {
   /** Files of tests are kept since 5.12. */
   @ParameterizedTest
   @CsvSource({"5.10, 0", "5.13, 2"})
-  void itsTestsPassWithEarlierReleasesOfJunit(String release, int files) throws Exception {
+  void theExamplePassesWithEarlierReleasesOfJunit(String release, int files) throws Exception {
     Path junit = Path.of("target", "junit-" + release).toAbsolutePath();
     assumeThat(junit).as("the build has fetched JUnit " + release).isDirectory();
     String path =

@@ -80,7 +80,7 @@ class FaultlineTest {
   }
 
   @Test
-  void aProgramThatIsNotThereIsToldApart() {
+  void aMissingProgramThrowsNotReadyException() {
     assertThatThrownBy(() ->
             Faultline.start(
                 scenario -> scenario.system("etcd").option("program", "/nowhere/etcd").nodes(1)))

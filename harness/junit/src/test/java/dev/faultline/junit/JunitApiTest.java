@@ -45,7 +45,7 @@ class JunitApiTest {
   }
 
   @Test
-  void nobodyMeetsATypeThatIsNotPromised() throws Exception {
+  void theApiExposesNoUndocumentedType() throws Exception {
     Set<String> met = types(signatures());
     met.removeIf(type -> type.startsWith("dev.faultline.junit."));
     met.removeAll(types(Files.readString(BELOW)));

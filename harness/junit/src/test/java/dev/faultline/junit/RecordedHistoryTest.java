@@ -68,7 +68,7 @@ class RecordedHistoryTest {
   }
 
   @Test
-  void whatThrewMayHaveTakenEffectOrNot() {
+  void anOperationThatThrowsIsIndeterminate() {
     history.run("write", "x", 1, () -> {});
     assertThat(
             history.run(

@@ -156,7 +156,7 @@ class SimulatedServerIT {
   }
 
   @Test
-  void whatAKilledNodeForgetsIsFound() {
+  void dataLostByAKilledNodeIsFound() {
     Report report =
         Faultline.run(scenario ->
             scenario

@@ -28,7 +28,7 @@ class TextFileTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
-  void utf16IsReadWhereAMarkSaysSo(String encoding) throws IOException {
+  void utf16IsDetectedByItsByteOrderMark(String encoding) throws IOException {
     assertThat(TextFile.read(saved('\uFEFF' + TEXT, Charset.forName(encoding)))).isEqualTo(TEXT);
   }
 
@@ -60,7 +60,7 @@ class TextFileTest {
   }
 
   @Test
-  void whatIsNotThereIsSaidToBeMissing() {
+  void aMissingFileThrowsNoSuchFileException() {
     assertThatThrownBy(() -> TextFile.read(directory.resolve("none")))
         .isInstanceOf(NoSuchFileException.class);
   }

@@ -64,7 +64,7 @@ class YamlNodeTest {
   }
 
   @Test
-  void anAliasOfNothingAndOneOfItsOwnMappingAreTold() {
+  void undefinedAndRecursiveAliasesAreReported() {
     assertThatThrownBy(() -> read("a: *b\n"))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("&b");

@@ -37,7 +37,7 @@ class ApiTest {
   }
 
   @Test
-  void nobodyMeetsATypeThatIsNotPartOfIt() throws Exception {
+  void theApiExposesNoUnlistedType() throws Exception {
     Set<String> unlisted = new TreeSet<>();
     for (String name : types()) {
       unlisted.addAll(new Signature(load(name)).mentioned());

@@ -87,7 +87,7 @@ class CampaignCommandTest {
   }
 
   @Test
-  void aPartThatIsMissingIsToldAndProvesNothing() throws IOException {
+  void aMissingShardIsReportedAndFails() throws IOException {
     campaign("part1", "--shard", "1/2");
     Ran merge =
         run(
@@ -134,7 +134,7 @@ class CampaignCommandTest {
   }
 
   @Test
-  void whatCannotBeRunIsRefusedBeforeAnythingIs() throws IOException {
+  void invalidCampaignsAreRefusedBeforeAnyRun() throws IOException {
     assertThat(refused(SMALL.replace("workload:", "worklaod:")))
         .contains("small.yaml:9:3: unknown key 'worklaod'")
         .contains("workload");

@@ -46,7 +46,7 @@ class CheckCommandTest {
   @TempDir Path directory;
 
   @Test
-  void tellsFormatsAndModelsApart() throws IOException {
+  void detectsFormatsAndModels() throws IOException {
     Ran ran =
         run(
             "check",
@@ -62,7 +62,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void withoutTimesPlacesAreTold() throws IOException {
+  void withoutTimesEventNumbersAreShown() throws IOException {
     String stale =
         """
         {"process":0,"type":"invoke","f":"write","value":17}
@@ -221,7 +221,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void showsEveryKeyThatIsViolatedAndSaysNothingTwice() throws IOException {
+  void showsEveryViolatedKeyOnce() throws IOException {
     Ran ran = run("check", write("keys.ndjson", KEYS));
     assertThat(ran.out().lines())
         .satisfiesExactly(

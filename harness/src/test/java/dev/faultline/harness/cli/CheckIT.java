@@ -22,7 +22,7 @@ class CheckIT {
   @TempDir Path scratch;
 
   @Test
-  void whoInterruptsItIsToldThatThereIsNoVerdictAndFindsNothingLeftBehind() throws Exception {
+  void anInterruptReportsNoVerdictAndLeavesNoFiles() throws Exception {
     List<String> words = new ArrayList<>(HarnessProcess.JVM);
     words.add(1, "-Djava.io.tmpdir=" + scratch);
     words.addAll(List.of("check", "-"));

@@ -78,7 +78,7 @@ class DescribedSystemIT {
 
   @Tag("nightly")
   @Test
-  void aSystemThatTellsNothingOfItselfIsTestedWithAClientClassAlone() throws Exception {
+  void aSystemWithoutStatusIsTestedWithAClientClassAlone() throws Exception {
     Path jar = new PluginFixture(directory).jar("Silent", PluginFixture.SILENT_DRIVER, false);
     Path systems = Files.createDirectories(directory.resolve("systems"));
     Files.writeString(

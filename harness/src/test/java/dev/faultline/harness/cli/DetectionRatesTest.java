@@ -18,7 +18,7 @@ class DetectionRatesTest {
   }
 
   @Test
-  void whatWasMeasuredIsKnown() {
+  void everyMeasuredDeviationExists() {
     assertThat(new RaftSystem().deviations())
         .extracting(SystemUnderTest.KnownBug::name)
         .containsAll(DetectionRates.measured().byBug().sequencedKeySet());

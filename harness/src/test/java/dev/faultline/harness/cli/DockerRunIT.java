@@ -52,14 +52,14 @@ class DockerRunIT {
   }
 
   @Test
-  void theBundledServerKeepsItsPromises() throws Exception {
+  void theBundledServerIsValidUnderFaults() throws Exception {
     keepsItsPromises("raft");
   }
 
   /** Each build breaks etcd in containers as it is described in a file. */
   @Tag("nightly")
   @Test
-  void soDoesEtcd() throws Exception {
+  void etcdIsValidUnderFaults() throws Exception {
     keepsItsPromises("etcd");
   }
 
@@ -102,7 +102,7 @@ class DockerRunIT {
 
   @Tag("nightly")
   @Test
-  void whatAKilledHarnessLeftIsTakenAwayByTheNextRunAndNothingElse() throws Exception {
+  void theNextRunRemovesOnlyTheLeftoversOfAKilledRun() throws Exception {
     HarnessProcess killed = onDocker(LONG).awaitMidRun();
     killed.endForcibly();
     String id = killed.runId();

@@ -28,14 +28,14 @@ class ErrorReportTest {
   }
 
   @Test
-  void whatASystemNeedsAndThisMachineLacksIsNoBadInput() {
+  void aMissingPrerequisiteIsNotBadInput() {
     Exception missing = new UserError(new EnvironmentException("there is no 'mvn'", "Install it."));
     assertThat(ErrorReport.text(missing)).isEqualTo("there is no 'mvn'\n  Install it.");
     assertThat(ErrorReport.exitCode(missing)).isEqualTo(ExitCode.NOT_READY);
   }
 
   @Test
-  void whatTheMachineRefusedLeavesTheAnswerOpen() {
+  void ioErrorsGiveUnknown() {
     assertThat(ErrorReport.text(new FileSystemException("h", null, "No space left on device")))
         .isEqualTo(
             "the disk is full: h: No space left on device. Free space, or keep runs elsewhere with"
@@ -44,8 +44,7 @@ class ErrorReportTest {
   }
 
   @Test
-  void whoIsShortOfMemoryLearnsHowTheLauncherIsGivenMore(@TempDir Path directory)
-      throws IOException {
+  void outOfMemoryExplainsHowToRaiseTheHeap(@TempDir Path directory) throws IOException {
     Path history =
         Files.writeString(
             directory.resolve("history.ndjson"),
@@ -76,7 +75,7 @@ class ErrorReportTest {
   }
 
   @Test
-  void aDefectIsTold() {
+  void anInternalErrorIsReported() {
     assertThat(ErrorReport.text(new IllegalStateException("no")))
         .isEqualTo("java.lang.IllegalStateException: no");
     assertThat(ErrorReport.exitCode(new IllegalStateException("no")))

@@ -245,7 +245,7 @@ class ExistingClusterIT {
 
   @Tag("nightly")
   @Test
-  void whatAnotherToolBreaksIsAFaultOfTheRun() throws Exception {
+  void faultsOfAnExternalToolAreRecorded() throws Exception {
     String tool =
         """
         until cat %s/harness*/runs/*/history.ndjson | grep '"f":"write"' | grep '"ok"'

@@ -73,7 +73,7 @@ class HuntCommandTest {
   }
 
   @Test
-  void whatFailedOnceComesFirst() throws Exception {
+  void regressionRunsComeFirst() throws Exception {
     Path regressions = directory.resolve("regressions.txt");
     Ran hunt =
         hunt("--deviation", "leader-local-read", "--until-found", "--seed", "1", "--threads", "1");
@@ -107,7 +107,7 @@ class HuntCommandTest {
 
   /** They take another JVM, and perhaps jars that are not there. */
   @Test
-  void whatReleasedServersFailedIsLeftToHuntsOfThem() throws Exception {
+  void regressionRunsOfOtherServersAreSkipped() throws Exception {
     Files.writeString(
         directory.resolve("regressions.txt"),
         """
@@ -153,7 +153,7 @@ class HuntCommandTest {
   }
 
   @Test
-  void aPlaceThatCannotBeWrittenIsToldBeforeAnythingIsRun() throws Exception {
+  void anUnwritableDirectoryIsReportedBeforeAnyRun() throws Exception {
     Path file = Files.createFile(directory.resolve("file"));
     Ran hunt = run("hunt", "--runs", "1000000", "--out", file.resolve("runs").toString());
     assertThat(hunt.status()).isEqualTo(4);

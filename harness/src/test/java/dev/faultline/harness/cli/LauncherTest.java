@@ -112,7 +112,7 @@ class LauncherTest {
   }
 
   @Test
-  void anOlderJavaIsToldNothingThatItDoesNotKnow() throws Exception {
+  void anOlderJavaGetsNoUnsupportedFlags() throws Exception {
     Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"21.0.13\"\n");
     Files.move(installed.resolve("harness/target/dist/lib"), installed.resolve("lib"));
     String cache = directory.resolve("cache").toString();
@@ -145,7 +145,7 @@ class LauncherTest {
   }
 
   @Test
-  void whatCannotStartIsNotAVerdict() throws Exception {
+  void aJvmThatFailsToStartExitsWithFour() throws Exception {
     Ended ended = start(launcher, Map.of("FAULTLINE_HEAP", "nonsense"));
     assertThat(ended.code()).isEqualTo(4);
     assertThat(ended.output()).contains("Invalid maximum heap size").contains("FAULTLINE_HEAP");

@@ -104,7 +104,7 @@ class MainTest {
   }
 
   @Test
-  void whatThereIsFollowsWhatWasMeant() {
+  void aSuggestionIsFollowedByTheAvailableNames() {
     assertThat(run("run", "--faults", "kil").err()).contains("did you mean 'kill'? The faults are");
     assertThat(run("check", "--model", "cas-registr", "x").err())
         .contains("did you mean 'cas-register'? Available: ");
@@ -112,7 +112,7 @@ class MainTest {
   }
 
   @Test
-  void whatASystemCannotHaveIsAnsweredWithWhatItCan() throws IOException {
+  void anUnsupportedFaultIsRefusedWithARemedy() throws IOException {
     String system =
         write(
             "store.yaml",
@@ -173,7 +173,7 @@ class MainTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"bench", "evidence detection --seeds 1"})
-  void whatOnlyACheckoutHasSaysSo(String line) {
+  void maintainerCommandsRequireACheckout(String line) {
     Ran ran = run(line.split(" "));
     assertThat(ran.status()).isEqualTo(254);
     assertThat(ran.err()).contains("only in a source checkout: git clone");
@@ -223,7 +223,7 @@ class MainTest {
         "run --cluster dokcer",
         "run --cluster docker --faults slow --links packets"
       })
-  void whatCannotBeComparedOrRunIsRefused(String line) {
+  void invalidComparisonsAndRunsAreRefused(String line) {
     Ran ran = run(line.split(" "));
     assertThat(ran.status()).as(ran.err()).isEqualTo(254);
     assertThat(ran.err()).isNotBlank();

@@ -104,7 +104,7 @@ class PluginTest {
   }
 
   @Test
-  void aFaultAimedAtALeaderIsRefusedWhereNodesDoNotTellWhoLeads() throws IOException {
+  void aLeaderFaultIsRefusedIfNodesReportNoLeader() throws IOException {
     Path jar = plugin("Silent", PluginFixture.SILENT_DRIVER, false);
     Path system =
         Files.writeString(

@@ -16,7 +16,7 @@ import picocli.CommandLine.ParameterException;
 class ScenarioOptionsTest {
 
   @Test
-  void whatOptionsSayIsRepeatedWithThem() {
+  void theReproduceCommandRepeatsTheOptions() {
     assertThat(again(null, "--faults", "kill, pause", "--seed", "7"))
         .containsExactly("./faultline run --faults 'kill, pause' --seed 0x2a");
     assertThat(again(null, "--tls")).isEqualTo(again(null, "--tls", "true"));

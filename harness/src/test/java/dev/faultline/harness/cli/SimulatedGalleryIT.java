@@ -90,7 +90,7 @@ class SimulatedGalleryIT {
     "redis, /usr/bin/redis-sentinel, 'kill,partition', 4s",
     "postgresql, /usr/lib/postgresql, kill, 4s"
   })
-  void soItDoesWithOtherPrograms(String system, Path program, String faults, String time)
+  void aSeedRepeatsOtherLinuxPrograms(String system, Path program, String faults, String time)
       throws Exception {
     aSeedRepeatsLinuxProgramsInOtherSurroundings(system, program, faults, time);
   }
@@ -177,7 +177,7 @@ class SimulatedGalleryIT {
   /** A node ends, since its disk thread forgets what its main thread adds meanwhile. */
   @Tag("nightly")
   @Test
-  void aHuntFindsABugThatOnlyThreadsCanHaveAndSaysThatItIsOld() throws Exception {
+  void aHuntFindsAThreadingBugAndReportsThatItIsNoRegression() throws Exception {
     List<String> words = new ArrayList<>(List.of("hunt", "--system=raft-server", "--runs=3"));
     words.addAll(List.of("--until-found", "--duration=2s", "--seed=1", "--out=" + directory));
     words.addAll(List.of("--deviation=share-writes", "--beside=raft-server"));
@@ -205,7 +205,7 @@ class SimulatedGalleryIT {
   /** Its run would take hours, and to end it in order would as well. */
   @Tag("nightly")
   @Test
-  void aHuntThatIsToldToEndGivesItsRunUp() throws Exception {
+  void aTerminatedHuntAbandonsItsRun() throws Exception {
     List<String> words = new ArrayList<>(HarnessProcess.JVM);
     words.addAll(List.of("hunt", "--system=raft-server", "--runs=1", "--out=" + directory));
     words.addAll(List.of("--duration=100h", "--every=1h"));
@@ -221,7 +221,7 @@ class SimulatedGalleryIT {
   }
 
   @Test
-  void aServerThatDoesNotStartHasBrokenNoPromise() throws Exception {
+  void aServerThatDoesNotStartIsNotAViolation() throws Exception {
     Files.writeString(
         directory.resolve("Ends.java"),
         """

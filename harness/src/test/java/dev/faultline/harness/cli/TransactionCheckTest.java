@@ -56,8 +56,7 @@ class TransactionCheckTest {
     "--workload=append --fast-pass, 1",
     "--workload=append --fast-pass --consistency-model=serializable, 2",
   })
-  void whatIsAskedForDecidesWhetherAStaleReadIsAllowed(String options, int status)
-      throws IOException {
+  void theModelDecidesWhetherAStaleReadIsAllowed(String options, int status) throws IOException {
     Ran ran = check(options, write("stale.ndjson", STALE));
     assertThat(ran.err()).isEmpty();
     assertThat(ran.status()).isEqualTo(status);
@@ -79,7 +78,7 @@ class TransactionCheckTest {
 
   /** The reader is behind the writer, which snapshot isolation allows. */
   @Test
-  void aRunIsHeldToWhatItsWorkloadPromises() throws IOException {
+  void aRunIsCheckedAgainstTheModelOfItsWorkload() throws IOException {
     Path run = Files.createDirectory(directory.resolve("run"));
     Files.writeString(run.resolve("history.ndjson"), STALE_REGISTER);
     assertThat(check("--json", run.toString()).status()).isEqualTo(1);

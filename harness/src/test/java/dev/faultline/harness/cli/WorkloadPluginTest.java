@@ -145,7 +145,7 @@ class WorkloadPluginTest {
   }
 
   @Test
-  void aPluginThatWasCompiledAgainstALaterReleaseIsToldSo() throws IOException {
+  void aPluginCompiledAgainstALaterReleaseIsReported() throws IOException {
     PluginFixture fixture = new PluginFixture(directory);
     fixture.compile(
         "Seating",

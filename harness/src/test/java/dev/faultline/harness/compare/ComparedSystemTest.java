@@ -48,7 +48,7 @@ class ComparedSystemTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "old=", ":bug", "@program", "raft:", "raft slow"})
-  void whatNamesNoSystemIsRefused(String text) {
+  void anInvalidSystemNameIsRefused(String text) {
     assertThatThrownBy(() -> ComparedSystem.parse(text))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("'" + text + "' is not a valid system");
@@ -91,7 +91,7 @@ class ComparedSystemTest {
   }
 
   @Test
-  void whatFollowsTheAtIsTheImageOfContainers() {
+  void withDockerTheSuffixIsAnImage() {
     ClusterSettings cluster =
         scenario("etcd@etcd:v3.6", Map.of(ClusterSettings.CLUSTER, "docker")).cluster();
 

@@ -39,7 +39,7 @@ class ComparisonPlanTest {
 
   /** What a system's file says of its runs would else hold for that system alone. */
   @Test
-  void whatOneSystemAsksForHoldsForAll(@TempDir Path directory) throws Exception {
+  void theRunDefaultsOfOneSystemApplyToAll(@TempDir Path directory) throws Exception {
     Path mine = directory.resolve("mine.yaml");
     Files.writeString(
         mine, "name: mine\nprogram: sh\npeers: direct\nrun: {nodes: 3, faults: kill}\n");

@@ -262,7 +262,7 @@ class DockerClusterIT {
 
   @Order(LAST)
   @Test
-  void anEndThatNobodyAskedForIsToldWithItsCodeAndTheWholeLog() throws Exception {
+  void anUnexpectedExitIsReportedWithItsCodeAndTheWholeLog() throws Exception {
     RealCluster real = cluster("etcd", LinkBackend.PACKETS);
     EngineView.connect()
         .client()

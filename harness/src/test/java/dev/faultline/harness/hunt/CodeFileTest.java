@@ -15,7 +15,7 @@ class CodeFileTest {
   @TempDir Path directory;
 
   @Test
-  void whatRanInAnyRunHasRun() throws IOException {
+  void aMethodIsCoveredIfAnyRunExecutedIt() throws IOException {
     CodeFile code = new CodeFile(directory);
     code.add(Map.of("a.A.begin", true, "a.A.end", false, "a.A.fail", false));
     code.add(Map.of("a.A.begin", false, "a.A.end", true, "b.B.late", false));

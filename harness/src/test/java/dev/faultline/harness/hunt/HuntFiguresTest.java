@@ -27,7 +27,7 @@ class HuntFiguresTest {
   }
 
   @Test
-  void whatTakesMoreIsTold() {
+  void aCostIncreaseIsReported() {
     RandomGenerator random = new SplittableRandom(1);
     assertThat(hunt(random, 200, 1.5).moreThan(hunt(random, 300, 0)))
         .singleElement()
@@ -47,7 +47,7 @@ class HuntFiguresTest {
   }
 
   @Test
-  void fewRunsTellNothing() {
+  void fewRunsReportNoRegression() {
     RandomGenerator random = new SplittableRandom(3);
     assertThat(hunt(random, 19, 100).moreThan(hunt(random, 300, 0))).isEmpty();
     assertThat(hunt(random, 300, 100).moreThan(hunt(random, 19, 0))).isEmpty();
@@ -55,7 +55,7 @@ class HuntFiguresTest {
   }
 
   @Test
-  void aTypicalRunIsToldInALine() {
+  void aTypicalRunIsSummarizedInOneLine() {
     HuntFigures figures = new HuntFigures();
     assertThat(figures.summary()).isEmpty();
     figures.add(Map.of(RunFigure.ELECTION_TERMS, 1.0, RunFigure.ELECTION_NANOS, 2e8));

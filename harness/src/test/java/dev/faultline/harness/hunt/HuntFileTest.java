@@ -60,7 +60,7 @@ class HuntFileTest {
   }
 
   @Test
-  void whatWasWrittenIsReadAgain() throws Exception {
+  void aHuntRoundTrips() throws Exception {
     HuntFile written = hunt();
     written.write(directory.resolve("new"));
     written.write(directory.resolve("new"));
@@ -231,7 +231,7 @@ class HuntFileTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"", "{", "[]", "{\"version\":2}", "{\"version\":1}", "{\"version\":\"1\"}"})
-  void whatIsNoHuntIsRefused(String text) throws Exception {
+  void anInvalidHuntFileIsRefused(String text) throws Exception {
     Files.writeString(directory.resolve("hunt.json"), text);
     assertThatThrownBy(() -> HuntFile.read(directory))
         .isInstanceOf(UserError.class)

@@ -77,7 +77,7 @@ class HuntTest {
   }
 
   @Test
-  void whatIsSaidNeverContradictsWhatIsDrawn() throws Exception {
+  void drawnOptionsNeverContradictGivenOnes() throws Exception {
     ScenarioKey<?> keys = Scenario.key("keys").orElseThrow();
     List<HuntedRun> runs = hunt(Map.of(keys, "40", LoadSettings.DURATION, "1s"), 6, false, 1);
     assertThat(runs)
@@ -105,7 +105,7 @@ class HuntTest {
   }
 
   @Test
-  void runsAreToldInOrderAndGoOnWhereTheyEnded() throws Exception {
+  void runsAreReportedInOrderAndCanBeResumed() throws Exception {
     List<HuntedRun> all = hunt(SHORT, 5, false, 3);
     assertThat(all).extracting(HuntedRun::number).containsExactly(1L, 2L, 3L, 4L, 5L);
     List<HuntedRun> rest = new ArrayList<>();

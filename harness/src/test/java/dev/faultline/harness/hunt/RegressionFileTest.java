@@ -36,7 +36,7 @@ class RegressionFileTest {
   }
 
   @Test
-  void whatWasAddedIsReadOnce() throws Exception {
+  void aRunIsAddedOnlyOnce() throws Exception {
     assertThat(file.read()).isEmpty();
     file.add(options("1"), "", "k1 was lost\nand more");
     file.add(options("2"), "", "it's # strange");

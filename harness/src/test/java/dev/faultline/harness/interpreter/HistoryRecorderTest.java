@@ -84,8 +84,7 @@ class HistoryRecorderTest {
   }
 
   @Test
-  void whatWasRecordedIsReadableSoonThoughNothingFollows(@TempDir Path directory)
-      throws IOException {
+  void recordedEventsAreFlushedWithoutFurtherEvents(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("history.ndjson");
     try (HistoryRecorder recorder = HistoryRecorder.create(file, failures::add)) {
       recorder.record(event(0));
@@ -134,7 +133,7 @@ class HistoryRecorderTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void aFullDiskIsToldOnceAndAgainAtTheEnd() throws IOException {
+  void aFullDiskIsReportedOnceAndAgainOnClose() throws IOException {
     HistoryRecorder recorder = HistoryRecorder.create(Path.of("/dev/full"), failures::add);
     recorder.record(event(0));
     await().until(() -> !failures.isEmpty());
@@ -195,7 +194,7 @@ class HistoryRecorderTest {
   }
 
   @Test
-  void aFileThatCannotBeCreatedIsToldAtOnce(@TempDir Path directory) {
+  void aFileThatCannotBeCreatedFailsAtOnce(@TempDir Path directory) {
     assertThatThrownBy(
             () -> HistoryRecorder.create(directory.resolve("no/such.ndjson"), failures::add))
         .isInstanceOf(IOException.class);

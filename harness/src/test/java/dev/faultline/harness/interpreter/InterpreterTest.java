@@ -266,7 +266,7 @@ class InterpreterTest extends ScriptedRun {
 
   @ParameterizedTest
   @ValueSource(longs = {4, 5, 6})
-  void whateverClientsDoTheHistoryIsWellFormed(long seed) {
+  void theHistoryIsWellFormedWithMisbehavingClients(long seed) {
     history.addAll(chaoticRun(seed));
     assertProcessesAlternate();
     assertThat(history.stream().map(Event::timeNanos).toList()).isSorted();

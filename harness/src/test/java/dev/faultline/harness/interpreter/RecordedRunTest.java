@@ -39,7 +39,7 @@ class RecordedRunTest {
   private final ConcurrentLinkedQueue<Throwable> defects = new ConcurrentLinkedQueue<>();
 
   @Test
-  void whatWasDoneIsWhatTheFileSays(@TempDir Path directory) throws Exception {
+  void theFileMatchesTheExecutedOperations(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("history.ndjson");
     RegisterWorkload workload =
         new RegisterWorkload(1, 200, RegisterWorkload.Values.UNIQUE, 0.5, 2);

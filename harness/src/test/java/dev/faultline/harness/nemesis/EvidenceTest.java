@@ -192,7 +192,7 @@ class EvidenceTest {
   }
 
   @Test
-  void nodesThatCannotTellHowTheyStandAreNotAsked() {
+  void nodesWithoutAStatusAreNotQueried() {
     cluster.capabilities.remove(Capability.LEADER);
     cluster.failing.add("status");
     PlanRunner runner = begin(at("d", 1, 5, disconnect()));
@@ -211,7 +211,7 @@ class EvidenceTest {
   }
 
   @Test
-  void theErrorOfAnActThatFailsAfterItsFaultIsOverIsStillTold() {
+  void aFailureAfterTheFaultEndedIsStillReported() {
     cluster.hanging.add("kill");
     PlanRunner runner = begin(at("k", 1, 3, kill()));
     assertThat(effects(runner)).containsExactly(Effect.INEFFECTIVE);
@@ -254,7 +254,7 @@ class EvidenceTest {
   }
 
   @Test
-  void clocksThatStayRightAreToldSo() {
+  void unchangedClocksAreReportedAsIneffective() {
     cluster.pretending.add("clock");
     PlanRunner runner =
         begin(
@@ -312,7 +312,7 @@ class EvidenceTest {
   }
 
   @Test
-  void disksThatGoOnWorkingAreToldSo() {
+  void unaffectedDisksAreReportedAsIneffective() {
     cluster.pretending.add("disk");
     PlanRunner runner =
         begin(at("e", 1, 5, disk(DiskShape.ERROR)), at("l", 20, 5, disk(DiskShape.LOST_WRITES)));

@@ -131,7 +131,7 @@ class FaultEffectsTest extends PlansOnACluster {
   }
 
   @Test
-  void aFaultThatCannotBePutInPlaceIsIneffectiveAndTheReasonIsTold() {
+  void aFaultThatCannotBeAppliedIsIneffectiveWithAReason() {
     cluster.failing.add("kill");
     List<FaultRecord> records = run(at("f1", 1, 5, kill("n1")));
     assertThat(records.getFirst().effect()).isEqualTo(Effect.INEFFECTIVE);

@@ -196,7 +196,7 @@ class PlanRunnerTest extends PlansOnACluster {
   }
 
   @Test
-  void whatCannotBeHealedIsToldNotThrown() {
+  void aFailureToHealIsReportedNotThrown() {
     PlanRunner runner = runner(at("a", 1, 5, isolate("n1")), at("k", 1, 5, kill("n2")));
     runner.begin();
     loop.runFor(Duration.ofSeconds(3));

@@ -52,7 +52,7 @@ class CommandFolderIT {
   }
 
   @Test
-  void aCommandIsToldWhereItIsAndWhatToUse() throws IOException {
+  void aCommandGetsItsDirectoryAndEnvironment() throws IOException {
     write("t/anytime_a", "echo $FAULTLINE_NODES $FAULTLINE_SEED $(basename $PWD) >&2; exit 3");
     CommandEnd end = result(start("t", "anytime_a").end());
     assertThat(end).isEqualTo(new CommandEnd(3, "n1,n2 7 t\n"));
@@ -60,7 +60,7 @@ class CommandFolderIT {
   }
 
   @Test
-  void whatItAssertsAndRecordsHasAPlace() throws IOException {
+  void assertionsAndHistoriesOfACommandAreStored() throws IOException {
     write("anytime_a", "echo x > $ANTITHESIS_SDK_LOCAL_OUTPUT; echo y > $FAULTLINE_HISTORIES/h");
     assertThat(result(start("", "anytime_a").end()).exitCode()).isZero();
     assertThat(commands.assertions().resolveSibling("assertions-command-1.jsonl"))

@@ -147,7 +147,7 @@ class ChaosHistoryTest {
         "1795448707 loss n1 started, expected 'begin' or 'end'",
         "1795448707 begin, \"expected a time, a fault name, the nodes\""
       })
-  void aLineThatTellsOfNoFaultIsNamed(String line, String why) {
+  void aLineThatIsNotAFaultIsReported(String line, String why) {
     assertThat(ChaosLog.of("\n" + line + "\n", "chaos.txt", NAMES).complaints())
         .singleElement()
         .asString()

@@ -80,7 +80,7 @@ class ClusterStartTest {
   }
 
   @Test
-  void aClusterThatIsNotReadyTellsWhatItsNodesLogged() {
+  void aClusterThatIsNotReadyShowsItsLogs() {
     silent = true;
     environment.log =
         List.of(
@@ -96,7 +96,7 @@ class ClusterStartTest {
   }
 
   @Test
-  void whoeverWaitsCanGiveUp() {
+  void waitingCanBeInterrupted() {
     silent = true;
     CompletableFuture<ManagedCluster> ready = start.start().toCompletableFuture();
     environment.scheduler.runFor(Duration.ofSeconds(5));

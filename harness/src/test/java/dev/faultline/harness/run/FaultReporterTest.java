@@ -56,7 +56,7 @@ class FaultReporterTest {
   }
 
   @Test
-  void aLedgerTellsWhatWasBrokenWhenTheHarnessWasKilled() {
+  void theLedgerListsActiveFaults() {
     reporter.started(isolatedLeader(Effect.PENDING, ""));
     reporter.healed("f1");
     reporter.started(isolatedLeader(Effect.SKIPPED, "no leader was found"));

@@ -58,7 +58,7 @@ class NodeDataTest {
   }
 
   @Test
-  void aFolderThatMayNotBeReadIsTold() throws IOException {
+  void anUnreadableDirectoryIsReported() throws IOException {
     Path closed = write("n1/member/wal", 10, 1).getParent();
     Files.setPosixFilePermissions(closed, Set.of());
     try {

@@ -42,7 +42,7 @@ class ReanalysisTest {
   }
 
   @Test
-  void aViolationOfTheFirstReleaseIsToldInThePresentWords() throws Exception {
+  void aViolationOfTheFirstReleaseUsesTheCurrentWording() throws Exception {
     RunReport report = Reanalysis.of(unpack("run-invalid"));
     report.store();
 
@@ -76,7 +76,7 @@ class ReanalysisTest {
   }
 
   @Test
-  void whatARecordDoesNotTellCanMakeItsVerdictUnknown() throws Exception {
+  void aVerdictFromOutsideTheHistoryCanMakeARunUnknown() throws Exception {
     Path run = killed();
     RunReport of = Reanalysis.of(run);
     RunReport valid =

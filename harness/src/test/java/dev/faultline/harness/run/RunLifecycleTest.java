@@ -113,7 +113,7 @@ class RunLifecycleTest {
   }
 
   @Test
-  void whereNodesTellNothingAWriteThroughEachOfThemIsRecovery() throws Exception {
+  void withoutStatusRecoveryIsAWriteThroughEachNode() throws Exception {
     cluster.tellsStatus = false;
     lead(KILL_ONE);
     assertThat(phases()).containsExactly("main", "heal", "recovered", "final", "end");
@@ -341,7 +341,7 @@ class RunLifecycleTest {
   }
 
   @Test
-  void whatTheHarnessCannotHealIsNotTheSystemsFault() throws Exception {
+  void aFailureToHealIsUnknownNotInvalid() throws Exception {
     cluster.startable = false;
     lead(KILL_ONE);
     assertThat(phases()).endsWith("heal", "stopped");

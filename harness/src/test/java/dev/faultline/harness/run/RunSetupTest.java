@@ -36,8 +36,7 @@ class RunSetupTest {
         "docker  | partition,slow           | PROXIES",
         "docker  | none                     | PACKETS"
       })
-  void whatStandsInTheLinksFollowsFromTheFaults(
-      String cluster, String faults, LinkBackend expected) {
+  void theLinkBackendFollowsFromTheFaults(String cluster, String faults, LinkBackend expected) {
     assertThat(
             prepared(Map.of(ClusterSettings.CLUSTER, cluster, FaultSettings.FAULTS, faults))
                 .links())
@@ -134,7 +133,7 @@ class RunSetupTest {
     "member, '', '', true",
     "'kill,member:one', '', members=false, false"
   })
-  void nodesAreToldBeforehandThatTheyAreReplaced(
+  void nodesAreConfiguredInAdvanceForReplacement(
       String faults, String planned, String arguments, String told, @TempDir Path directory)
       throws Exception {
     Path plan = directory.resolve("plan.json");
@@ -177,7 +176,7 @@ class RunSetupTest {
   }
 
   @Test
-  void whatWasSaidOfTheLinksHolds() {
+  void anExplicitLinkBackendIsUsed() {
     assertThat(
             prepared(Map.of(ClusterSettings.CLUSTER, "docker", ClusterSettings.LINKS, "proxies"))
                 .links())
@@ -199,7 +198,7 @@ class RunSetupTest {
   }
 
   @Test
-  void whatRestsOnLeasesIsNotRunWhileClocksGoAtAnotherRate() {
+  void leaseWorkloadsRefuseClockRateFaults() {
     for (String workload : new String[] {"lock", "election", "discovery"}) {
       assertThatThrownBy(() ->
               prepared(

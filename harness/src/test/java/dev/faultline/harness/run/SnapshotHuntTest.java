@@ -19,7 +19,7 @@ class SnapshotHuntTest {
     "raft,  a follower took a snapshot in place of its log",
     "paxos, a node took a snapshot in place of slots that it had missed"
   })
-  void whoLagsBehindGoesOnFromASnapshot(String system, String moment) throws Exception {
+  void aLaggingNodeCatchesUpFromASnapshot(String system, String moment) throws Exception {
     List<HuntedRun> runs =
         ShortHunt.of(
             8,

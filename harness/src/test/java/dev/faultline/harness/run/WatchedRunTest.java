@@ -27,7 +27,7 @@ class WatchedRunTest {
   @Tag("nightly")
   @ParameterizedTest
   @EnumSource(SimulatorFault.class)
-  void watchingChangesNothingInAWorldWith(SimulatorFault fault) throws Exception {
+  void observingDoesNotChangeARunWith(SimulatorFault fault) throws Exception {
     for (String system : List.of("raft", "paxos")) {
       List<NodeEvent> events = new ArrayList<>();
       assertThat(history(system, fault, events::add))

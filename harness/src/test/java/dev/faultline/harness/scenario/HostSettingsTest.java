@@ -90,7 +90,7 @@ class HostSettingsTest {
         "root@-oX | 'root@-oX' is not a valid host name",
         "./nowhere/nodes | nowhere/nodes"
       })
-  void whatNamesNoMachinesIsRefused(String hosts, String why) {
+  void invalidHostListsAreRefused(String hosts, String why) {
     assertThatThrownBy(() -> cluster(hosts))
         .isInstanceOf(UserError.class)
         .hasMessageContaining(why);

@@ -45,7 +45,7 @@ class ScenarioTest {
   }
 
   @Test
-  void whatIsOnOrOffIsTrueOrFalse() {
+  void switchesAcceptOnlyBooleans() {
     Scenario on = Scenario.resolve(GivenOptions.ofOptions(Map.of(ClusterSettings.TLS, "true")));
     assertThat(on.cluster().tls()).isTrue();
     assertThat(on.toYaml()).contains("tls: true\n");
@@ -114,7 +114,7 @@ class ScenarioTest {
   }
 
   @Test
-  void whatIsWrittenIsReadAsTheSameScenario() throws Exception {
+  void aScenarioRoundTrips() throws Exception {
     Scenario scenario =
         Scenario.resolve(
             GivenOptions.ofOptions(
@@ -214,7 +214,7 @@ class ScenarioTest {
   }
 
   @Test
-  void whatIsQuotedIsNotNothing() throws Exception {
+  void aQuotedNullIsAString() throws Exception {
     GivenOptions given = GivenOptions.read(write("name: 'null'\nimage: null\n"));
 
     assertThat(given.text(Scenario.NAME)).hasValue("null");

@@ -21,7 +21,7 @@ class UnusedOptionsTest {
         "image      | my/raft | cluster  | process   | --cluster docker",
         "program    | /bin/x  | cluster  | docker    | --image"
       })
-  void whatAnotherOptionDecidesIsRemarkedOn(
+  void anOverriddenOptionGetsANote(
       String unused, String text, String decides, String said, String reason) {
     Map<ScenarioKey<?>, String> given = Map.of(key(unused), text, key(decides), said);
     Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(given));
@@ -33,7 +33,7 @@ class UnusedOptionsTest {
   }
 
   @Test
-  void whatIsUsedIsNotRemarkedOn() {
+  void aUsedOptionGetsNoNote() {
     Map<ScenarioKey<?>, String> given =
         Map.of(key("faults"), "kill", key("every"), "3s", key("values"), "small");
     Scenario scenario = Scenario.resolve(GivenOptions.ofOptions(given));

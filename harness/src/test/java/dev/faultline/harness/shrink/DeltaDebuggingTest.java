@@ -39,7 +39,7 @@ class DeltaDebuggingTest {
   }
 
   @Test
-  void whatIsLeftNeedsEachOfItsElementsEvenIfLessCouldDoElsewhere() throws Exception {
+  void theResultIsOneMinimalButNeedNotBeTheSmallest() throws Exception {
     // Two ways to the same thing: a pair on the left, or a single one on the right.
     List<Integer> left =
         ShrinkSearch.smallest(MANY, part -> part.containsAll(List.of(10, 20)) || part.contains(90));

@@ -48,7 +48,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void whatAPowerCutTakesAway() {
+  void entriesLostInAPowerCut() {
     assertThat(
             told(
                 About.NOTHING,
@@ -63,7 +63,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void aWriteThatAnEarlierLifeLeftUnfinished() {
+  void aWriteLeftUnfinishedBeforeARestart() {
     assertThat(
             told(
                 About.NOTHING,
@@ -111,7 +111,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void whatTakesALockAway() {
+  void entriesThatRevokeALock() {
     assertThat(
             told(
                 About.NOTHING.withValue("k/4", Json.NULL).withValue("lease 7", Json.NULL),
@@ -124,7 +124,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void whatIsAppliedTwice() {
+  void anEntryAppliedTwice() {
     assertThat(
             told(
                 About.NOTHING,
@@ -179,7 +179,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void aLifeThatIsCountedAgainTakesProposalsForEarlierOnes() {
+  void aReusedIncarnationNumberMakesProposalsLookLikeDuplicates() {
     LogEntry other = new LogEntry(9, 2, "n1/1/1", "k", "2");
     assertThat(
             told(
@@ -287,7 +287,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void whatAPowerCutHasLeftToANodeThatDoesNotStart() {
+  void filesLeftByAPowerCutOnANodeThatFailsToStart() {
     List<String> told =
         told(
             About.NOTHING,
@@ -344,7 +344,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void whatANodeHasBegunThatNeverEnds() {
+  void actionsThatANodeNeverFinishes() {
     NodeEvent[] events = {
       new RaftEvent.AskedToLeave(1, "n1"),
       new RaftEvent.AskedToLeave(2, "n1"),
@@ -373,7 +373,7 @@ class RaftStepsTest {
   }
 
   @Test
-  void aReadThatHasTheNumberOfOneInAnEarlierLife() {
+  void aReadThatReusesARequestNumberAfterARestart() {
     assertThat(
             told(
                 About.NOTHING,

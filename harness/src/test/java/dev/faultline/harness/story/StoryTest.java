@@ -38,7 +38,7 @@ class StoryTest {
   }
 
   @Test
-  void soIsPowerThatFailed() throws Exception {
+  void aBriefPowerLossIsAStep() throws Exception {
     Path file = directory.resolve("history.ndjson");
     Files.writeString(
         file,

@@ -51,7 +51,7 @@ class FaultSpecTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"Stop it", "", "kill leader", "-x", "stop:"})
-  void whatCanBeNoNameIsRefusedAtOnce(String written) {
+  void anInvalidNameIsRefusedAtOnce(String written) {
     assertThatThrownBy(() -> FaultSpec.parse(written)).isInstanceOf(PlanException.class);
   }
 

@@ -90,7 +90,7 @@ class CampaignComparisonTest {
   }
 
   @Test
-  void soIsEachAssertionAlsoIfOnlyItsNumberDiffers() {
+  void assertionsThatDifferOnlyInANumberAreDistinct() {
     Kept before =
         night(0, broken(new FindingKind("assertions", "broken-assertion: at most # leaders")));
     FindingKind three = new FindingKind("assertions", "broken-assertion: at most 3 leaders");
@@ -111,7 +111,7 @@ class CampaignComparisonTest {
   }
 
   @Test
-  void whatShowedInEveryRunIsFixedWhenNoneShowsIt() {
+  void aFindingInEveryRunIsFixedWhenNoRunHasIt() {
     Kept always = night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE));
     Kept good = night(1, passed(), passed(), passed(), passed());
     assertThat(only(always, good).status()).isEqualTo(Status.FIXED);
@@ -142,7 +142,7 @@ class CampaignComparisonTest {
   }
 
   @Test
-  void whatIsNotKnownOfARunIsNotAccepted() {
+  void unidentifiedAndUnknownResultsAreNotAccepted() {
     assertThat(accepting(night(0, broken()), STALE).campaign().exitCode())
         .isEqualTo(ExitCode.INVALID);
     assertThat(accepting(night(0, broken(STALE), undecided("busy")), STALE).campaign().exitCode())
@@ -244,7 +244,7 @@ class CampaignComparisonTest {
   }
 
   @Test
-  void whatLooksMuchLikeAFindingThatIsStillThereIsNotCalledFixed() {
+  void aFindingThatResemblesACurrentOneIsNotCalledFixed() {
     Kept always =
         night(0, broken(STALE), broken(STALE), broken(STALE), broken(STALE), broken(CRASH));
     Kept other = night(1, broken(LOST), passed(), passed(), passed(), passed());

@@ -20,7 +20,7 @@ class ShorterTimesTest {
   }
 
   @Test
-  void aSeparationThatChanceDoesNotExplainMakesAWinner() {
+  void aSignificantSeparationMakesAWinner() {
     assertThat(test.isShorter(FAST, SLOW)).isTrue();
     assertThat(test.isShorter(SLOW, FAST)).isFalse();
   }
@@ -43,7 +43,7 @@ class ShorterTimesTest {
   }
 
   @Test
-  void whatCannotBeMeasuredIsNoDifference() {
+  void aDifferenceBelowTheResolutionIsIgnored() {
     TimeSpread fast = times(0, 10, 10, 10, 10);
     TimeSpread slow = times(0, 14, 14, 14, 14);
     assertThat(test.isShorter(fast, slow)).isFalse();

@@ -52,14 +52,14 @@ class SlowdownLimitsTest {
         "1.5,2 | more than one general limit was given; keep one",
         "read=2,read=3 | there are two limits for 'read'; keep one",
       })
-  void whatMakesNoSenseIsRefused(String text, String message) {
+  void invalidLimitsAreRefused(String text, String message) {
     assertThatThrownBy(() -> SlowdownLimits.parse(text, FUNCTIONS))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage(message);
   }
 
   @Test
-  void aLimitIsMissedOnlyWhereChanceIsNoExplanation() {
+  void aLimitIsMissedOnlyIfTheExcessIsSignificant() {
     assertThat(outcome(1.2, 1.3, 1.25)).isEqualTo(LimitOutcome.KEPT);
     assertThat(outcome(3.9, 4.0, 4.2)).isEqualTo(LimitOutcome.MISSED);
     assertThat(outcome(0.8, 1.4, 9.0)).isEqualTo(LimitOutcome.UNDECIDED);

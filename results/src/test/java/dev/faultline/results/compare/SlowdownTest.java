@@ -67,7 +67,7 @@ class SlowdownTest {
   }
 
   @Test
-  void aDifferenceThatIsShownLeavesItsShareOfChanceToTheOthers() {
+  void aSignificantDifferenceLowersTheCorrectionForTheOthers() {
     Question reads = question("read", 0.30, 0.32, 0.31);
     Question writes = question("write", 1.62, 2.11, 1.86);
 

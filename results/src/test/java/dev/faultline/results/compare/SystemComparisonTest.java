@@ -85,7 +85,7 @@ class SystemComparisonTest {
   }
 
   @Test
-  void namesAWinnerOnlyWhereChanceIsNoExplanation() {
+  void namesAWinnerOnlyIfTheDifferenceIsSignificant() {
     assertThat(Comparisons.twoSystems().conclusion().get(1))
         .endsWith("etcd recovers more slowly from kill.");
   }

@@ -222,7 +222,7 @@ class RunPageIT {
   }
 
   @Test
-  void whatASystemAnsweredStaysText() {
+  void responsesOfTheSystemAreEscaped() {
     String evil = "</script><img src=x onerror=alert(1)><b>";
     String event =
         "\"process\":0,\"f\":\"write\",\"key\":\"%1$s\",\"value\":\"%1$s\",\"node\":\"%1$s\""

@@ -87,7 +87,7 @@ class ErrorTableTest {
   }
 
   @Test
-  void whatNoRuleNamesIsIndefinite() {
+  void unlistedErrorsAreIndefinite() {
     ErrorTable.Rule last = table.rows().getLast();
 
     assertThat(last.status()).isEqualTo(ErrorTable.ANY);

@@ -98,7 +98,7 @@ class RegisterWorkloadTest {
   }
 
   @Test
-  void whatFailsWithoutAnObservationDoesNotUseUpAKey() {
+  void failuresWithoutAnObservationDoNotUseUpAKey() {
     Registers registers = new Registers();
     List<Performed> performed =
         new GeneratorSimulation(

@@ -224,7 +224,7 @@ class WatchWorkloadTest {
   }
 
   @Test
-  void whatIsForgottenAlreadyIsAsGood() {
+  void anAlreadyCompactedRevisionCountsAsSuccess() {
     Outcome done = new Outcome.Ok(Json.of(5), null);
     assertThat(compacted(null)).isEqualTo(done);
     assertThat(compacted(new CallFailure("OUT_OF_RANGE", "has been compacted", true)))

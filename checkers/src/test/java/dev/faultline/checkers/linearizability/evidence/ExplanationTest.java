@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ExplanationTest {
 
   @Test
-  void whatWasRemovedIsNotLost() {
+  void aRemovedElementIsNotLost() {
     Script script = new Script().did(0, "add", "9").did(0, "remove", "9");
     script.invoke(1, "add", "1").did(2, "read", "[1]").ok(1, "false");
     Finding finding = violation("set", script);
@@ -29,7 +29,7 @@ class ExplanationTest {
   }
 
   @Test
-  void whatWasPutInTwiceMayBeTakenTwice() {
+  void anElementEnqueuedTwiceMayBeDequeuedTwice() {
     Script script = new Script().did(0, "enqueue", "1").did(0, "enqueue", "2");
     script.did(0, "enqueue", "1").did(1, "dequeue", "null", "1");
     Finding finding = violation("queue", script.did(1, "dequeue", "null", "1"));
@@ -54,7 +54,7 @@ class ExplanationTest {
   }
 
   @Test
-  void whatIsBlockedByItselfIsSaidWithoutOthers() {
+  void anOperationThatIsImpossibleAloneIsReportedAlone() {
     Script script = new Script().invoke(0, "txn", "[[\"r\",\"x\",null]]");
     Finding finding = violation("multi-register", script.ok(0, "[[\"r\",\"x\",7]]"));
     Sentences.check(ObjectAnomaly.NO_ORDER, finding);

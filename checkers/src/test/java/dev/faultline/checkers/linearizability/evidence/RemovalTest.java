@@ -23,21 +23,21 @@ class RemovalTest {
   private final Script script = new Script();
 
   @Test
-  void whatNobodySawMayGo() {
+  void anUnobservedWriteMayBeRemoved() {
     script.did(0, "write", "1").did(0, "write", "2").did(1, "read", "2");
     assertThat(leftOut(0)).containsExactly(0);
     assertThat(leftOut(0, 2)).as("what only observes always").containsExactly(0, 2);
   }
 
   @Test
-  void whatWasSeenStays() {
+  void anObservedWriteStays() {
     script.did(0, "write", "1").did(1, "read", "1");
     assertThat(leftOut(0)).isEmpty();
     assertThat(leftOut(0, 1)).as("unless who saw it goes too").containsExactly(0, 1);
   }
 
   @Test
-  void whatWasSeenByOneWhoStaysBecauseOfAnotherStays() {
+  void observationIsTransitive() {
     script.did(0, "write", "1").did(1, "cas", "[1,2]").did(1, "read", "2");
     assertThat(leftOut(0, 1)).isEmpty();
   }
@@ -62,7 +62,7 @@ class RemovalTest {
   }
 
   @Test
-  void whoWasDoneBeforeCannotHaveSeenIt() {
+  void aReadThatEndedBeforeAWriteCannotHaveObservedIt() {
     script.did(1, "read", "1").did(0, "write", "1");
     assertThat(leftOut(1)).containsExactly(1);
     Script overlapping = new Script().invoke(1, "read", "null").did(0, "write", "1").ok(1, "1");
@@ -114,7 +114,7 @@ class RemovalTest {
   }
 
   @Test
-  void whatHasAnOrderHasOneWithoutThemToo() {
+  void removalPreservesLinearizability() {
     Model<?> model = OneKey.model("cas-register");
     Random random = new Random(1);
     int writes = 0;

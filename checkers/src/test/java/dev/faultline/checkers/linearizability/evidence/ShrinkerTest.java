@@ -72,7 +72,7 @@ class ShrinkerTest {
   }
 
   @Test
-  void whatOnlyObservesAndWasNotAnsweredIsNotNeeded() {
+  void unansweredReadsAreDropped() {
     script.did(0, "write", "1").did(1, "write", "2").invoke(3, "read", "null");
     script.invoke(4, "cas", "[1,9]").did(2, "read", "1").ok(3, "2").fail(4, "compare-failed");
     assertThat(words(shrink("cas-register", script))).containsExactly("write 2", "read -> 1");
@@ -112,7 +112,7 @@ class ShrinkerTest {
   }
 
   @Test
-  void whatTheLatestOperationsLeaveOpenEarlierOnesMayDecide() {
+  void earlierOperationsAreKeptIfTheLatestDoNotSuffice() {
     // The write of 9 whose answer was lost took effect before 8 was written, and does so once.
     rounds(script, 40).invoke(7, "write", "9").info(7).did(1, "read", "9");
     for (int i = 0; i < 15; i++) {
@@ -138,7 +138,7 @@ class ShrinkerTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 10, 200})
-  void whatWasTriedInVainIsCountedToo(int unrelated) {
+  void statesOfFailedAttemptsAreCounted(int unrelated) {
     for (int i = 0; i < unrelated; i++) {
       script.did(0, "write", "" + (100 + i));
     }
@@ -153,7 +153,7 @@ class ShrinkerTest {
   }
 
   @Test
-  void whatAnObjectsOwnAlgorithmNamesHasToBeFoundInTime() {
+  void shrinkingWithASpecializedAlgorithmRespectsTheBudget() {
     for (int i = 0; i < 1_500; i++) {
       script.did(0, "enqueue", "" + i).invoke(1, "dequeue", "null").ok(1, "" + i);
     }
@@ -179,7 +179,7 @@ class ShrinkerTest {
   }
 
   @Test
-  void whatHappenedLatelyIsTriedBeforeHalves() {
+  void recentOperationsAreTriedBeforeHalves() {
     elsewhere(script, 400);
     script.invoke(0, "txn", "[[\"w\",\"x\",1]]").info(0).did(1, "txn", "[[\"r\",\"x\",1]]");
     script.did(1, "txn", "[[\"r\",\"x\",null]]");
@@ -189,7 +189,7 @@ class ShrinkerTest {
   }
 
   @Test
-  void whatIsBlockedByItselfNeedsOneSearch() {
+  void anOperationThatIsImpossibleAloneNeedsOneSearch() {
     elsewhere(script, 400);
     script.did(1, "txn", "[[\"r\",\"x\",5]]");
     Left shrunk = shrink("multi-register", script);
@@ -202,7 +202,7 @@ class ShrinkerTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"cas-register", "multi-register", "append-kv", "set", "counter", "fenced-lock"})
-  void whatIsLeftHasNoOrderAndIsNeeded(String name) {
+  void theResultIsNonLinearizableAndMinimal(String name) {
     Model<?> model = OneKey.model(name);
     Random random = new Random(name.hashCode());
     int most = 0;

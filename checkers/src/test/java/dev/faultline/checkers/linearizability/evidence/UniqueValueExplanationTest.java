@@ -31,13 +31,13 @@ class UniqueValueExplanationTest {
   }
 
   @Test
-  void whatWasThereFirstNeedsNobodyWhoMadeIt() {
+  void theInitialValueNeedsNoWriter() {
     script.did(0, "read", "null").did(1, "cas", "[null,2]");
     assertThat(refuting("[null,3]")).containsExactly(2, 4);
   }
 
   @Test
-  void whatNobodyMadeIsInexplicable() {
+  void aValueThatWasNeverWrittenIsInexplicable() {
     script.did(0, "write", "5").did(0, "cas", "[1,1]").did(1, "cas", "[1,2]");
     assertThat(refuting("[1,3]")).containsExactly(6);
   }
@@ -55,7 +55,7 @@ class UniqueValueExplanationTest {
   }
 
   @Test
-  void whoeverLeftItAsItWasMadeAndChangedNothing() {
+  void aCasToTheSameValueIsNotAWrite() {
     script.did(0, "write", "1").did(0, "cas", "[1,1]").did(0, "read", "1").did(0, "write", "2");
     assertThat(refuting("[1,3]")).isEmpty();
     assertThat(refuting("[1,1]")).isEmpty();
@@ -63,13 +63,13 @@ class UniqueValueExplanationTest {
   }
 
   @Test
-  void whoMayNotHaveHappenedDidNotChangeIt() {
+  void anIndeterminateCasIsNotEvidenceOfAChange() {
     script.did(0, "write", "1").invoke(7, "cas", "[1,2]").info(7);
     assertThat(refuting("[1,3]")).isEmpty();
   }
 
   @Test
-  void whoSawNothingIsNotExplained() {
+  void anOperationWithoutAnObservationIsNotExplained() {
     script.did(0, "write", "1");
     assertThat(refuting(OneKey.operations(script), 0)).isEmpty();
   }

@@ -46,7 +46,7 @@ class ChangeOrderTest {
     }
 
     @Test
-    void isToldByNoPlainRegister() {
+    void isUndecidedForAPlainRegister() {
       ChangeOrder order = new ChangeOrder(_ -> null);
       Operations plain = Operations.of(OneKey.model("register"), List.of());
       assertThat(order.decide(plain)).isInstanceOf(ObjectAlgorithm.Undecided.class);

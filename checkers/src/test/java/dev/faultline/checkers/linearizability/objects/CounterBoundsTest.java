@@ -16,21 +16,21 @@ class CounterBoundsTest {
   class TooLittleIsLessThan {
 
     @Test
-    void whatHadCertainlyBeenAdded() {
+    void byCompletedAdditions() {
       script.did(0, "add", "2").did(0, "add", "0").invoke(3, "add", "5").invoke(1, "read", "null");
       script.ok(3).ok(1, "1");
       assertThat(conclusion()).as("not what was still being added").isEqualTo("[0, 5]");
     }
 
     @Test
-    void whatWasSeenBeforeAndAddedSince() {
+    void byAnEarlierReadPlusLaterAdditions() {
       script.did(0, "add", "2").invoke(1, "read", "null").invoke(3, "add", "7").ok(1, "2").ok(3);
       script.did(0, "add", "3").did(2, "read", "4");
       assertThat(conclusion()).as("not what was added meanwhile").isEqualTo("[2, 6, 8]");
     }
 
     @Test
-    void whatWasSeenBeforeAndAddedBetween() {
+    void byAnEarlierReadPlusAdditionsInBetween() {
       script.did(0, "add", "2").did(1, "read", "2").did(0, "add", "3").invoke(3, "add", "7");
       script.invoke(2, "read", "null").ok(3).ok(2, "4");
       assertThat(conclusion()).as("not what was still being added").isEqualTo("[2, 4, 7]");
@@ -44,14 +44,14 @@ class CounterBoundsTest {
     }
 
     @Test
-    void whatWasAddedThoughAnotherSawMoreMeanwhile() {
+    void byAdditionsDespiteAConcurrentHigherRead() {
       script.did(0, "add", "2").invoke(1, "read", "null").invoke(2, "read", "null").ok(1, "2");
       script.ok(2, "1");
       assertThat(conclusion()).isEqualTo("[0, 3]");
     }
 
     @Test
-    void whatWasSeenBefore() {
+    void byAnEarlierRead() {
       script.invoke(0, "add", "9").did(1, "read", "5").did(2, "read", "5");
       assertThat(conclusion()).isEqualTo("undecided");
       script.invoke(3, "add-and-get", "2").ok(3, "6");
@@ -70,38 +70,38 @@ class CounterBoundsTest {
   class TooMuchIsMoreThan {
 
     @Test
-    void whatCanHaveBeenAdded() {
+    void byAllPossibleAdditions() {
       script.invoke(1, "read", "null").invoke(0, "add", "2").did(3, "add", "0").ok(1, "3");
       assertThat(conclusion()).as("also what was still being added").isEqualTo("[0, 1]");
     }
 
     @Test
-    void whatWasSeenBeforeAndAddedSince() {
+    void byAnEarlierReadPlusLaterAdditions() {
       script.did(0, "add", "2").invoke(1, "add-and-get", "1").ok(1, "3").invoke(3, "add", "4");
       script.did(2, "read", "9");
       assertThat(conclusion()).isEqualTo("[2, 4, 5]");
     }
 
     @Test
-    void whatCanHaveBeenAddedAtTheLastMoment() {
+    void byAdditionsInvokedJustBeforeTheReadEnds() {
       script.invoke(1, "read", "null").invoke(0, "add", "2").ok(1, "3").did(3, "add", "5");
       assertThat(conclusion()).as("not what was added later").isEqualTo("[0, 1]");
     }
 
     @Test
-    void whatWasSeenBeforeAndAddedSinceUpToTheLastMoment() {
+    void byAnEarlierReadPlusAdditionsUntilTheReadEnds() {
       script.did(1, "read", "0").invoke(2, "read", "null").invoke(3, "add", "1").ok(2, "9");
       assertThat(conclusion()).isEqualTo("[0, 2, 3]");
     }
 
     @Test
-    void whatWasSeenInWhichOnesOwnAdditionIsCountedOnce() {
+    void byAnAddAndGetThatCountsItsOwnAdditionOnce() {
       script.did(0, "add", "2").invoke(1, "add-and-get", "1").ok(1, "3").did(2, "read", "4");
       assertThat(conclusion()).isEqualTo("[2, 4]");
     }
 
     @Test
-    void whatWasSeenBeforeAndAddedMeanwhile() {
+    void byAnEarlierReadPlusConcurrentAdditions() {
       script.invoke(0, "add", "2").invoke(1, "read", "null").ok(0).ok(1, "0");
       script.did(2, "read", "9").did(3, "add", "5");
       assertThat(conclusion()).isEqualTo("[0, 1, 4]");

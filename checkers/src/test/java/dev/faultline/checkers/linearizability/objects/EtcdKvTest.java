@@ -88,7 +88,7 @@ class EtcdKvTest {
   }
 
   @Test
-  void theRevisionIsTakenFromWhatTheSystemToldBesideTheValue() {
+  void theRevisionIsTakenFromTheMetadata() {
     assertThat(model.observesMeta()).isTrue();
     assertThat(model.observed(Json.of(7), new Json.Obj(Map.of("revision", Json.of(4)))))
         .isEqualTo(JsonReader.parse("[4,7]"));

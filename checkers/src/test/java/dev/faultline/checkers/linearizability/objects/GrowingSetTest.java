@@ -39,7 +39,7 @@ class GrowingSetTest {
   }
 
   @Test
-  void whatWasAddedBeforeAnotherIsSeenWithIt() {
+  void aReadThatSeesAnElementSeesAllEarlierOnes() {
     script.did(0, "add", "1").did(0, "add", "2").did(1, "read", "null", "[2]");
     assertThat(conclusion()).isEqualTo("[0, 4]");
   }
@@ -51,7 +51,7 @@ class GrowingSetTest {
   }
 
   @Test
-  void whatWasAddedLaterWasNotSeenEarlier() {
+  void aReadCannotSeeALaterAddition() {
     script.did(1, "read", "[1]").did(0, "add", "1");
     assertThat(conclusion()).isEqualTo("[0, 2]");
   }
@@ -71,14 +71,14 @@ class GrowingSetTest {
   }
 
   @Test
-  void whatWasFoundIsNotMissedAfterwards() {
+  void aFoundElementIsNotMissedAfterwards() {
     script.invoke(0, "add", "1").did(1, "contains", "1", "true");
     script.did(2, "contains", "1", "false");
     assertThat(conclusion()).isEqualTo("[1, 3]");
   }
 
   @Test
-  void whatWasMissedMayBeAddedByTheSecondWhoDoes() {
+  void aMissedElementMayBeAddedByASecondAdd() {
     script.invoke(0, "add", "1").info(0).did(2, "contains", "1", "false");
     script.did(3, "add", "1").did(2, "contains", "1", "true");
     assertThat(conclusion()).isEqualTo("ordered");
@@ -98,7 +98,7 @@ class GrowingSetTest {
   }
 
   @Test
-  void whatMayBeRemovedOrTellsIsNotDecided() {
+  void removalsAndAddsWithResultsAreUndecided() {
     assertThat(conclusion(new Script().did(0, "add", "1").did(0, "remove", "1")))
         .isEqualTo("undecided");
     assertThat(conclusion(new Script().did(0, "add", "1", "true"))).isEqualTo("undecided");

@@ -69,7 +69,7 @@ class LostTransactionsTest {
   }
 
   @Test
-  void aRevisionOfWhichNobodyToldWasMadeByWhoGotNoAnswer() {
+  void anUnreportedRevisionBelongsToAnUnansweredTransaction() {
     lost(0, put("x", 1));
     did(1, 2, put("y", 2), 3);
     assertThat(conclusion()).isEqualTo(ORDERED);
@@ -78,14 +78,14 @@ class LostTransactionsTest {
   }
 
   @Test
-  void whoWasInvokedTooLateDidNotMakeIt() {
+  void aTransactionInvokedLaterCannotOwnTheRevision() {
     did(0, 1, put("y", 2), 3);
     lost(2, put("x", 1));
     assertThat(conclusion()).isEqualTo(NO_ORDER);
   }
 
   @Test
-  void theVersionTellsHowManyPutsAreMissing() {
+  void theVersionDeterminesHowManyPutsAreMissing() {
     lost(0, put("x", 1));
     lost(1, put("z", 1));
     did(2, 3, put("x", 2), 3);
@@ -97,7 +97,7 @@ class LostTransactionsTest {
   }
 
   @Test
-  void aListThatWasPutTellsNoRevision() {
+  void aListValueIsNotMistakenForRevisions() {
     did(0, 1, "[[\"put\",\"x\",[1,2,3]]]", 2);
     operations.add(got(2, 3, "x", "[1,2,3]", 2));
     did(4, 5, put("x", 2), 3);
@@ -117,7 +117,7 @@ class LostTransactionsTest {
   }
 
   @Test
-  void whoWasRefusedComesWhereTheConditionFails() {
+  void aRejectedTransactionIsOrderedWhereItsConditionFails() {
     did(0, 1, put("x", 1), 2);
     String call = "txn [[\"if-value\",\"x\",1],[\"put\",\"x\",5]] refused";
     operations.add(new Operation(2, 5, Told.call(call)));
@@ -127,7 +127,7 @@ class LostTransactionsTest {
   }
 
   @Test
-  void aChangeNeedNotTellItsRevision() {
+  void aChangeNeedNotReportItsRevision() {
     operations.add(
         new Operation(0, 1, Told.call("txn " + put("x", 1) + " -> [null," + put("x", 1) + "]")));
     assertThat(conclusion()).isEqualTo(ORDERED);

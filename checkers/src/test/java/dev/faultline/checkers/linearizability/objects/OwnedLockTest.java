@@ -80,7 +80,7 @@ class OwnedLockTest {
         "reentrant-mutex|Invalid lock release: client 1 released the lock at 0.003 s while client 0 had held it since 0.002 s (key k)",
         "owned-semaphore|Invalid lock release: client 1 released a permit at 0.003 s without holding one (key k)"
       })
-  void nobodyReleasesWhatAnotherHas(String model, String claim) {
+  void onlyTheHolderMayRelease(String model, String claim) {
     CheckResult result =
         check(model, new Script().did(0, "acquire", "null").did(1, "release", "null"));
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
@@ -115,7 +115,7 @@ class OwnedLockTest {
   }
 
   @Test
-  void whatExplainsARefutedHistoryUpToItsEndIsShownToo() {
+  void theWitnessOfARefutedHistoryIncludesUnansweredOperations() {
     Script script = new Script().did(0, "acquire", "null").invoke(5, "release", "null");
     script.did(1, "acquire", "null").did(1, "release", "null").invoke(6, "acquire", "null");
     script.did(2, "release", "null").did(0, "acquire", "null").did(1, "acquire", "null");

@@ -106,7 +106,7 @@ class RegisterAnomaliesTest {
     }
 
     @Test
-    void areNamedWhoeverShowsThatBothTookPlace() {
+    void areNamedWhicheverOperationShowsThatBothTookEffect() {
       script.did(0, "write", "1").invoke(1, "cas", "[1,2]").did(2, "cas", "[1,3]");
       script.did(9, "read", "2").ok(1);
       assertTold(ObjectAnomaly.LOST_UPDATE);
@@ -219,7 +219,7 @@ class RegisterAnomaliesTest {
     }
 
     @Test
-    void isNotLostIfSomebodyOnlyRemembersTheOldValue() {
+    void isNotLostIfOnlyOneReadReturnsTheOldValue() {
       script.did(0, "write", "1").did(2, "write", "2").did(9, "read", "1").did(4, "write", "3");
       script.did(4, "read", "3").did(3, "read", "1");
       assertTold(ObjectAnomaly.STALE_READ);
@@ -252,7 +252,7 @@ class RegisterAnomaliesTest {
     }
 
     @Test
-    void isOnlyStaleIfSomebodyOnlyRemembersIt() {
+    void isOnlyStaleIfOnlyOneReadReturnsIt() {
       script.did(0, "write", "1").did(1, "write", "2").did(2, "read", "2").did(9, "read", "1");
       script.did(1, "write", "3").did(2, "read", "3").did(3, "read", "1");
       assertTold(ObjectAnomaly.STALE_READ);
@@ -402,7 +402,7 @@ class RegisterAnomaliesTest {
   }
 
   @Test
-  void whatCouldNotBeShrunkHasNoShape() {
+  void aLargeCounterexampleGetsNoName() {
     script.did(0, "write", "1").did(1, "write", "2");
     for (int i = 0; i < 97; i++) {
       script.did(2, "read", "2");

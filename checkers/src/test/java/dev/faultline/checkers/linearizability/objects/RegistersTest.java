@@ -103,7 +103,7 @@ class RegistersTest {
     }
 
     @Test
-    void lookAtWhatTheSystemToldBesideTheValue() {
+    void readTheVersionFromTheMetadata() {
       assertThat(model.observesMeta()).isTrue();
       Json.Obj meta = new Json.Obj(Map.of("version", Json.of(4)));
       assertThat(model.observed(Json.of(7), meta)).isEqualTo(JsonReader.parse("[4,7]"));

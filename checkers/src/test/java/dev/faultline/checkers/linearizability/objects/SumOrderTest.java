@@ -70,7 +70,7 @@ class SumOrderTest {
   }
 
   @Test
-  void twoThatWereToldTheSameAreOneTooFew() {
+  void twoAdditionsWithTheSameResultAreAViolation() {
     Script script = new Script().invoke(0, "add", "1").invoke(1, "add", "1").ok(0, "1").ok(1, "1");
     assertThat(OneKey.conclusion(COUNTER, script)).isEqualTo("[0, 1]");
   }

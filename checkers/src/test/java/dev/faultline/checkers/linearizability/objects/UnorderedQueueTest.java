@@ -37,7 +37,7 @@ class UnorderedQueueTest {
   }
 
   @Test
-  void whatNobodyGotThoughTheQueueWasDrainedIsLost() {
+  void anElementMissingFromTheDrainIsLost() {
     CheckResult result = check(puts().did(3, "drain", "null", "[1]"));
     assertThat(result.verdict()).isEqualTo(Verdict.invalid());
     Sentences.check(ObjectAnomaly.NEVER_TAKEN, result.findings().getFirst());
@@ -45,7 +45,7 @@ class UnorderedQueueTest {
   }
 
   @Test
-  void whatCanBeWithSomebodyWhoGotNoAnswerIsNotLost() {
+  void anElementThatAnUnansweredDequeueMayHaveTakenIsNotLost() {
     Script taken = puts().invoke(1, "dequeue", "null").info(1);
     assertThat(check(taken.did(3, "drain", "null", "[1]")).verdict()).isEqualTo(Verdict.valid());
     Script drained = puts().invoke(1, "drain", "null").info(1);
@@ -54,7 +54,7 @@ class UnorderedQueueTest {
 
   /** Several drain at once, as Jepsen's threads do in the end, each taking what it gets. */
   @Test
-  void whatARealQueueDoesIsValidAndAMessageLessIsNot() {
+  void aCorrectQueueIsValidAndOneLostMessageIsNot() {
     Random random = new Random(5);
     int losses = 0;
     for (int i = 0; i < HISTORIES; i++) {

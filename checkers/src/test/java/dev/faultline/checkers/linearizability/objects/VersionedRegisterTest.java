@@ -81,7 +81,7 @@ class VersionedRegisterTest {
     }
 
     @Test
-    void tellsWhatMustHaveBeenThere() {
+    void impliesThePreviousValue() {
       lost("write 1").lost("write 4").lost("cas [1,2]").did("read -> [2,2]");
       assertThat(conclusion()).isEqualTo("ordered");
     }

@@ -75,7 +75,7 @@ class ZoneAlgorithmTest {
   }
 
   @Test
-  void unlessSomebodyWritesItAgain() {
+  void unlessItIsWrittenAgain() {
     script.did(0, "write", "1").did(0, "write", "null").did(0, "read", "null");
     assertDecided(UNDECIDED);
   }
@@ -87,7 +87,7 @@ class ZoneAlgorithmTest {
   }
 
   @Test
-  void butIsIfSomebodyDid() {
+  void butIsUndecidedIfAValueIsWrittenTwice() {
     script.did(0, "write", "1").did(0, "write", "1").did(0, "read", "1");
     assertDecided(UNDECIDED);
   }

@@ -31,7 +31,7 @@ class KeyHistoryTest {
 
   @ParameterizedTest
   @ValueSource(ints = {3, 400, 1_000_000})
-  void encodesWhatTheHistorySays(int values) {
+  void encodingPreservesTheHistory(int values) {
     History history = history(values);
     int[] invocations =
         IntStream.range(0, history.size()).filter(i -> history.counterpart(i) > i).toArray();
@@ -76,7 +76,7 @@ class KeyHistoryTest {
   }
 
   @Test
-  void whatDefinitelyFailedMustBeACallOfTheModelToo() {
+  void failedOperationsMustBeCallsOfTheModelToo() {
     History history = new Script().invoke(0, "pop", "null").fail(0, "too-busy").history();
     assertThatThrownBy(() -> new KeyHistory(history, model, new int[] {0}).encode(Limits.NONE))
         .isInstanceOf(UnsuitableCallException.class)
@@ -84,7 +84,7 @@ class KeyHistoryTest {
   }
 
   @Test
-  void whatWasKnownEarlierIsWithoutLaterAnswers() {
+  void aPrefixOmitsLaterAnswers() {
     Script script = new Script().did(0, "add", "1", "true").invoke(1, "add", "2");
     script.invoke(2, "contains", "1").did(3, "add", "3", "true").ok(1, "true");
     script.ok(2, "true");

@@ -57,7 +57,7 @@ class SpacesTest {
   }
 
   @Test
-  void soDoesAnyOtherObject() {
+  void theGenericSpaceStepsLikeItsModel() {
     assertStepsLike(new Plain());
   }
 
@@ -109,7 +109,7 @@ class SpacesTest {
   }
 
   @Test
-  void aRegisterTellsWhatACallDoes() {
+  void aRegisterSpaceClassifiesItsCalls() {
     RegisterSpace space = new RegisterSpace(CAS, Json.NULL);
     int write = space.number(Told.call("write 1"));
     int read = space.number(Told.call("read -> 1"));
@@ -133,7 +133,7 @@ class SpacesTest {
   }
 
   @Test
-  void otherObjectsTellWhatTheirModelTells() {
+  void theGenericSpaceClassifiesCallsLikeItsModel() {
     ModelSpace<?> space = new ModelSpace<>(OneKey.model("set"));
     int add = space.number(Told.call("add 1"));
     int told = space.number(Told.call("add 1 -> true"));

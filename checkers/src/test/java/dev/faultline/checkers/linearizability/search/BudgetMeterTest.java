@@ -45,7 +45,7 @@ class BudgetMeterTest {
   }
 
   @Test
-  void whatGrowsMayTakeHalfOfWhatIsLeft() {
+  void aGrowingTableMayTakeHalfOfTheRemainingMemory() {
     assertThat(isWithin(300, 350)).isTrue();
     assertThat(isWithin(300, 351)).isFalse();
   }

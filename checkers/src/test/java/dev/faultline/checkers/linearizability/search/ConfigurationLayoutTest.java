@@ -56,7 +56,7 @@ class ConfigurationLayoutTest {
 
   @ParameterizedTest
   @MethodSource("shapes")
-  void whatIsPackedCanBeReadAgain(Configurations shape) {
+  void packingRoundTrips(Configurations shape) {
     Random random = new Random(1);
     for (int i = 0; i < PAIRS; i++) {
       Plain plain = shape.random(random, 5);
@@ -115,7 +115,7 @@ class ConfigurationLayoutTest {
 
   @ParameterizedTest
   @MethodSource("shapes")
-  void whatIsOwedAndWhatIsSpentOfFewIsABurden(Configurations shape) {
+  void theBurdenCountsPendingOperationsAndScarceOnesUsed(Configurations shape) {
     Random random = new Random(6);
     InFlight inFlight = new InFlight(shape.timeline, shape.layout.slotWords);
     inFlight.moveTo(shape.timeline.size());

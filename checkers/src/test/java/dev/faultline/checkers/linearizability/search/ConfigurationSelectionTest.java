@@ -47,7 +47,7 @@ class ConfigurationSelectionTest {
   }
 
   @Test
-  void whatWasSupersededIsNotChosen() {
+  void supersededConfigurationsAreNotChosen() {
     Frontier frontier = new Frontier(shape.layout);
     boolean _ = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0, 1), List.of(0))));
     boolean _ = frontier.add(shape.packed(new Plain(0, Set.of(), Set.of(0), List.of(0))));

@@ -37,7 +37,7 @@ class FrontierTest {
   }
 
   @Test
-  void whatIsJoinedCoversEverythingThatWasOffered() {
+  void mergedConfigurationsCoverAllThatWereAdded() {
     for (int most = 1; most < 4; most++) {
       Frontier frontier = new Frontier(shape.layout);
       List<Plain> offered = new ArrayList<>();
@@ -105,7 +105,7 @@ class FrontierTest {
   }
 
   @Test
-  void whatWasSupersededIsMarked() {
+  void supersededConfigurationsAreMarked() {
     Frontier frontier = new Frontier(shape.layout);
     Plain worse = new Plain(1, Set.of(), Set.of(2), List.of(0, 0));
     Plain better = new Plain(1, Set.of(3), Set.of(2), List.of(0, 0));

@@ -41,7 +41,7 @@ class InFlightTest {
   }
 
   @Test
-  void movedForthAndBackItIsWhatTheHistoryTells() {
+  void matchesTheHistoryAfterMovingBackAndForth() {
     for (int i = 0; i < 12; i++) {
       History history = new RandomHistories(random, 200, 4, 0, 0.2, true).next(300);
       Timeline timeline = new Timeline(OneKey.encoded(history));

@@ -53,7 +53,7 @@ class NarrowWalksTest {
 
   @ParameterizedTest
   @MethodSource("models")
-  void keepTheirPromises(Model<?> model) {
+  void inexactPassesErrOnlyInTheirOwnDirection(Model<?> model) {
     Counts counts =
         IntStream.range(0, PARTS)
             .parallel()

@@ -60,7 +60,7 @@ class ModelLatticeTest {
   }
 
   @Test
-  void everyModelProhibitsWhatTheTableSays() throws IOException {
+  void prohibitedAnomaliesMatchTheTable() throws IOException {
     Map<String, Json> table = table("modelProhibits");
     assertThat(table).hasSameSizeAs(models(List.of(ConsistencyModel.values())));
     table.forEach((name, prohibited) -> {
@@ -76,7 +76,7 @@ class ModelLatticeTest {
   }
 
   @Test
-  void everyAnomalyRulesOutWhatTheTableSays() throws IOException {
+  void modelsRuledOutByEachAnomalyMatchTheTable() throws IOException {
     table("anomalyBoundary")
         .forEach((name, boundary) -> {
           Optional<Anomaly> anomaly = Anomaly.named(name);

@@ -38,7 +38,7 @@ class DurabilityTest {
   }
 
   @Test
-  void whatIsWrittenIsDurableWhenTheWriteIsDone() {
+  void entriesAreDurableOnceTheirWriteCompletes() {
     long write = write(entries(1, 1, 1).toArray(Entry[]::new));
     assertThat(durability.durableIndex()).isZero();
     durability.persisted(write);

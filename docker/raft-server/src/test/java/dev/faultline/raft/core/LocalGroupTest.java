@@ -25,7 +25,7 @@ class LocalGroupTest {
   }
 
   @Test
-  void withoutAFavouriteChanceDecides() {
+  void withoutAFavouriteAnyNodeMayWin() {
     List<NodeId> leaders = new ArrayList<>();
     for (long seed = 1; seed <= 30; seed++) {
       LocalGroup other = LocalGroup.of(3).seed(seed).start();
@@ -165,7 +165,7 @@ class LocalGroupTest {
   }
 
   @Test
-  void whatDoesNotComeToPassInTimeFails() {
+  void aConditionThatTimesOutFails() {
     assertThatThrownBy(() -> group.runUntil("never", () -> false, LONG))
         .isInstanceOf(AssertionError.class)
         .hasMessage("not within PT0.5S: never");

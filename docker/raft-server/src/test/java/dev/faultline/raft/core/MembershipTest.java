@@ -135,7 +135,7 @@ class MembershipTest {
   }
 
   @Test
-  void whatWouldEndTheClusterIsRefused() {
+  void changesThatWouldBreakTheClusterAreRefused() {
     assertThat(refusal(leader, add(2, Standing.JOINING))).isEqualTo(Refusal.EXISTS);
     assertThat(refusal(leader, new MemberChange(Action.REMOVE, id(4), 0)))
         .isEqualTo(Refusal.NOT_FOUND);

@@ -148,13 +148,13 @@ class ProposalTest {
   }
 
   @Test
-  void whatTheOriginNoLongerAwaitsIsADuplicate() {
+  void aProposalThatItsOriginNoLongerAwaitsIsADuplicate() {
     assertThat(duplicates(entry(1, N2, 1, 9, 5), entry(2, N2, 1, 4, 1), entry(3, N2, 1, 5, 5)))
         .containsExactly(false, true, false);
   }
 
   @Test
-  void whatAnEarlierIncarnationProposedIsADuplicateOnceALaterOneIsSeen() {
+  void aProposalOfAnEarlierIncarnationIsADuplicateOnceALaterOneIsSeen() {
     assertThat(
             duplicates(
                 entry(1, N2, 1, 1), entry(2, N2, 2, 1), entry(3, N2, 1, 2), entry(4, N2, 2, 2)))

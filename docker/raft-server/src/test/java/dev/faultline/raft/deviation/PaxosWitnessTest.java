@@ -130,7 +130,7 @@ class PaxosWitnessTest {
 
   @ParameterizedTest
   @MethodSource("witnesses")
-  void thePlainServerKeepsThePromise(PaxosWitness witness) {
+  void theCorrectServerPasses(PaxosWitness witness) {
     witness.play(PaxosPolicy.SOUND);
   }
 

@@ -43,7 +43,7 @@ class WitnessTest {
 
   @ParameterizedTest
   @MethodSource("witnesses")
-  void thePlainServerKeepsThePromise(Witness witness) {
+  void theCorrectServerPasses(Witness witness) {
     witness.scenario().accept(() -> NodePolicy.SOUND);
   }
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class MemoryDirectoryTest {
 
   @Test
-  void whatReachedThePlatterStays() throws IOException {
+  void syncedDataSurvivesACrash() throws IOException {
     MemoryDirectory disk = diskWith("promised");
     disk.crash(new SplittableRandom(1));
     assertThat(text(disk)).isEqualTo("promised");

@@ -49,7 +49,7 @@ class MultiPaxosMessageTest {
 
   @ParameterizedTest
   @MethodSource("messages")
-  void whatIsWrittenIsRead(MultiPaxosMessage message) {
+  void messagesRoundTrip(MultiPaxosMessage message) {
     ByteBuffer bytes = ByteBuffer.allocate(message.sizeBytes());
     message.write(bytes);
     assertThat(bytes.hasRemaining()).isFalse();
@@ -58,7 +58,7 @@ class MultiPaxosMessageTest {
   }
 
   @Test
-  void soIsWhatMustNotBeForgotten() {
+  void persistentStateRoundTrips() {
     PaxosState state = new PaxosState(9, 8, PROPOSALS);
     ByteBuffer bytes = ByteBuffer.allocate(state.sizeBytes());
     state.write(bytes);

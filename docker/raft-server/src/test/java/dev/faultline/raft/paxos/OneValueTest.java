@@ -29,7 +29,7 @@ class OneValueTest {
   private static final Configuration THREE = new Configuration(List.of(N1, N2, N3));
 
   @Test
-  void whateverHappensOneValueIsChosen() {
+  void everyScheduleChoosesExactlyOneValue() {
     Set<String> chosen = new HashSet<>();
     for (long seed = 1; seed <= SEEDS; seed++) {
       try {

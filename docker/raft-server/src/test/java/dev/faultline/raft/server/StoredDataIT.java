@@ -25,7 +25,7 @@ class StoredDataIT {
   /** Commit 2786554 wrote these directories, which contain only a log. */
   @Tag("nightly")
   @Test
-  void whatTheFirstReleaseStoredIsServed() throws Exception {
+  void dataOfTheFirstReleaseIsServed() throws Exception {
     assertEveryNodeServes(
         "1",
         keys ->

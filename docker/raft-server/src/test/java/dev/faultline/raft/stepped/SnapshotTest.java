@@ -65,7 +65,7 @@ class SnapshotTest {
   }
 
   @Test
-  void whatItServedGoesOnWithoutAGap() {
+  void watchesAndLeasesContinueWithoutAGap() {
     reconnect();
 
     assertThat(told.stream().flatMap(response -> response.getEventsList().stream()))
@@ -90,7 +90,7 @@ class SnapshotTest {
   }
 
   @Test
-  void itBeginsItsNextLifeWithTheSnapshot() {
+  void aRestartedFollowerLoadsTheSnapshot() {
     reconnect();
     follower.crash();
     cluster.cutOff(follower.id(), true);

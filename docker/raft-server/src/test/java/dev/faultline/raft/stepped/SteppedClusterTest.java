@@ -52,13 +52,13 @@ class SteppedClusterTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
-  void soTheyDoWithAnotherProtocolInTheSameServers(long seed) {
+  void nothingIsLostWithAnotherProtocol(long seed) {
     assertNothingIsLost(new SteppedCluster(5, seed, new FixedLeaderProtocol()), seed);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void soTheyDoWithPaxos(long seed) {
+  void nothingIsLostWithPaxos(long seed) {
     var paxos = new PaxosProtocol(ProtocolConfig.standard(), PaxosPolicy.SOUND);
     assertNothingIsLost(new SteppedCluster(3 + 2 * (int) (seed % 3), seed, paxos), seed);
   }

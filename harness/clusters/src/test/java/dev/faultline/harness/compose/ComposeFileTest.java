@@ -64,7 +64,7 @@ class ComposeFileTest {
   @TempDir Path directory;
 
   @Test
-  void eachServiceIsMadeAsTheFileSays() throws Exception {
+  void servicesMatchTheirDefinitions() throws Exception {
     Files.createDirectory(directory.resolve("conf"));
     ComposeFile file = read(CLUSTER, "TAG=v2");
     assertThat(file.name()).isEqualTo("shop");

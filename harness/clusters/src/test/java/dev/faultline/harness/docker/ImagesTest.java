@@ -38,7 +38,7 @@ class ImagesTest {
   }
 
   @Test
-  void whatItHasNotIsBuiltIfThereIsARecipeElsePulled() throws Exception {
+  void aMissingImageIsBuiltIfItHasARecipeAndOtherwisePulled() throws Exception {
     images.ensure("x/etcd", ETCD);
     images.ensure("x/raft", OURS);
     images.ensure("somebody/else", Optional.empty());
@@ -70,7 +70,7 @@ class ImagesTest {
   }
 
   @Test
-  void whatCanBeHadNowhereIsAnError() {
+  void anUnavailableImageIsAnError() {
     sources.fails = true;
     assertThatThrownBy(() -> images.ensure("x/raft", OURS))
         .isInstanceOf(EnvironmentException.class)

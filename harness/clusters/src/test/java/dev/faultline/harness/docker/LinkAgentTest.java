@@ -72,7 +72,7 @@ class LinkAgentTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"no unreachable", "no error", "no unknown-host", "no bad-request", "?"})
-  void anythingElseSaysNothingOfTheLink(String said) {
+  void anUnexpectedReplyIsAnErrorAndNotATimeout(String said) {
     answer(said);
     assertThatThrownBy(() -> agent.probe(TARGET, PATIENCE))
         .isInstanceOf(IOException.class)

@@ -106,7 +106,7 @@ class OrphanSweeperTest {
   }
 
   @Test
-  void whatCannotBeTakenAwayNowIsLeftForLaterAndKeepsNothingElse() throws Exception {
+  void aFailedCleanupIsPostponedAndDoesNotBlockOthers() throws Exception {
     Process orphan = start("cat");
     Path ledger = ledger(deadOwner(), "stubborn a", "stubborn b", line(orphan, "n1"));
     List<String> told =

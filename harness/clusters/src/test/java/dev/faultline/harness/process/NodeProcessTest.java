@@ -122,7 +122,7 @@ class NodeProcessTest {
   }
 
   @Test
-  void aLifeThatWasEndedDoesNotCountAgainstTheNext() throws IOException {
+  void aDeliberateKillIsNotReportedAfterARestart() throws IOException {
     NodeProcess process = process("cat");
     for (int i = 0; i < 20; i++) {
       process.start();

@@ -146,7 +146,7 @@ class LinkProxiesTest {
   }
 
   @Test
-  void findsItsWayBackWhenSomebodyElseMeddled() throws IOException {
+  void recoversWhenItsToxicsAreChangedExternally() throws IOException {
     shape(Map.of(THERE, LinkState.CUT));
     client.getProxy("n1-to-n2").toxics().get("cut-upstream").remove();
     assertThatThrownBy(() -> shape(Map.of())).hasMessageContaining("n1->n2");

@@ -171,7 +171,7 @@ class SocksFrontTest {
     // user name and password only
     "050102, 05ff"
   })
-  void whatIsNotOfferedIsRefusedWithItsCode(String sent, String answer) throws IOException {
+  void unsupportedRequestsAreRefusedWithTheirCode(String sent, String answer) throws IOException {
     try (Socket socket = raw()) {
       socket.getOutputStream().write(bytes(sent));
       assertThat(socket.getInputStream().readAllBytes()).isEqualTo(bytes(answer));

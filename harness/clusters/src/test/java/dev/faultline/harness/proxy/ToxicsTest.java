@@ -143,7 +143,7 @@ class ToxicsTest {
   }
 
   @Test
-  void whatALatencyToxicHoldsIsPassedOnWhenItGoes() throws IOException {
+  void removingALatencyToxicReleasesItsData() throws IOException {
     Latency latency = proxy.toxics().latency("up", ToxicDirection.UPSTREAM, 3_600_000);
     send("held");
     assertNothingArrives();
@@ -153,7 +153,7 @@ class ToxicsTest {
   }
 
   @Test
-  void whatALatencyToxicHoldsIsPassedOnWhenItChanges() throws IOException {
+  void changingALatencyToxicReleasesItsData() throws IOException {
     Latency latency = proxy.toxics().latency("up", ToxicDirection.UPSTREAM, 3_600_000);
     send("held");
     assertNothingArrives();

@@ -144,7 +144,7 @@ class MemberChangesTest {
   }
 
   @Test
-  void whatIsUnderWayEndsWithTheCluster() {
+  void pendingChangesFailWhenTheClusterCloses() {
     assertThat(changes.leave("n3")).isCompleted();
     refused.add("promote n3");
     CompletionStage<Void> joined = changes.join("n3");

@@ -30,14 +30,14 @@ class NodeProbesTest {
   private final Map<String, Optional<String>> versions = new HashMap<>();
 
   @Test
-  void oneVersionOfAllIsSaidOnce() {
+  void aCommonVersionIsReportedOnce() {
     versions.put("n1", Optional.of("3.5.16"));
     versions.put("n2", Optional.of("3.5.16"));
     assertThat(probes(true).version()).succeedsWithin(SOON).isEqualTo(Optional.of("3.5.16"));
   }
 
   @Test
-  void severalVersionsAreAllSaidAndNodesThatDoNotAnswerLeftOut() {
+  void differentVersionsAreListedAndSilentNodesOmitted() {
     versions.put("n1", Optional.of("3.5.16"));
     versions.put("n2", Optional.of("3.4.30"));
     versions.put("n3", Optional.empty());
@@ -47,7 +47,7 @@ class NodeProbesTest {
   }
 
   @Test
-  void aSystemThatTellsNothingTellsNoVersionAndNoStatus() {
+  void aSystemWithoutAStatusProbeReportsNoVersionAndNoStatus() {
     versions.put("n1", Optional.of("3.5.16"));
     NodeProbes probes = probes(false);
     assertThat(probes.believed("n1", NodeCondition.PAUSED))

@@ -43,7 +43,7 @@ class StartOrderTest {
           });
 
   @Test
-  void whoWaitsForNobodyStartsAtOnceAndOthersInTheirTurn() {
+  void servicesStartAfterTheirDependencies() {
     add("client", Map.of("store", Milestone.STARTED));
     add("store", Map.of("init", Milestone.COMPLETED, "lock", Milestone.HEALTHY));
     add("init", Map.of());

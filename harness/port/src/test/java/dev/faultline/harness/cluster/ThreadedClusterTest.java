@@ -80,7 +80,7 @@ class ThreadedClusterTest {
   }
 
   @Test
-  void whatStaysAfterClosingIsTriedAgainWithoutAskingTheNodes() throws IOException {
+  void aSecondCloseRetriesOnlyTheCleanup() throws IOException {
     somethingStays = true;
     assertThatThrownBy(cluster::close).hasMessage("a network is left");
     somethingStays = false;
@@ -90,7 +90,7 @@ class ThreadedClusterTest {
   }
 
   @Test
-  void aNodeThatIsNotThereIsToldInTheStage() {
+  void anUnknownNodeFailsTheStage() {
     assertThat(cluster.kill("n9"))
         .failsWithin(SOON)
         .withThrowableThat()

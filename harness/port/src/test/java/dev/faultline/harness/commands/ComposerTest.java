@@ -133,7 +133,7 @@ class ComposerTest {
   }
 
   @Test
-  void whatWaitsForDriversThatGoOnIsMissed() {
+  void aFinalCommandIsMissedIfADriverNeverEnds() {
     assertThat(run(1, new Place("singleton_driver_endless", "finally_a")))
         .containsExactly("+singleton_driver_endless", "?finally_a", "xsingleton_driver_endless");
   }

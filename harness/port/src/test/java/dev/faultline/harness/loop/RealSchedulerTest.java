@@ -81,7 +81,7 @@ class RealSchedulerTest {
   }
 
   @Test
-  void whatWasPostedRunsBeforeATimerThatIsDue() throws Exception {
+  void aPostedTaskRunsBeforeATimerThatIsDue() throws Exception {
     CompletableFuture<List<String>> result = new CompletableFuture<>();
     List<String> order = new ArrayList<>();
     scheduler.post(() -> {

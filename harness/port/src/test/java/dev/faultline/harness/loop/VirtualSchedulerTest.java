@@ -57,7 +57,7 @@ class VirtualSchedulerTest {
   }
 
   @Test
-  void whatATaskThrowsComesOut() {
+  void anExceptionOfATaskPropagates() {
     scheduler.post(() -> {
       throw new IllegalStateException("defect");
     });

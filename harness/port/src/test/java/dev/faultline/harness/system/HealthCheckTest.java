@@ -46,7 +46,7 @@ class HealthCheckTest {
   }
 
   @Test
-  void anotherAnswerIsNoHealthButASignOfLife() {
+  void anErrorStatusFailsTheCheckButPassesTheProbe() {
     status = 503;
     assertThat(HealthCheck.http("/health").check(http.getAddress(), Optional.empty(), LONG))
         .failsWithin(LONG)
@@ -70,7 +70,7 @@ class HealthCheckTest {
   }
 
   @Test
-  void aPeerThatAcceptsAndSaysNothingIsNot() throws IOException {
+  void aSilentPeerFailsTheProbe() throws IOException {
     try (ServerSocket silent = silent()) {
       InetSocketAddress address = (InetSocketAddress) silent.getLocalSocketAddress();
       assertThat(HealthCheck.TCP.check(address, Optional.empty(), LONG)).succeedsWithin(LONG);
@@ -82,7 +82,7 @@ class HealthCheckTest {
   }
 
   @Test
-  void nobodyIsThere() throws IOException {
+  void aRefusedConnectionFails() throws IOException {
     ServerSocket gone = silent();
     InetSocketAddress address = (InetSocketAddress) gone.getLocalSocketAddress();
     gone.close();

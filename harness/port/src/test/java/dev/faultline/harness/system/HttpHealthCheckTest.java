@@ -56,7 +56,7 @@ class HttpHealthCheckTest {
   }
 
   @Test
-  void whoAcceptsAndSaysNothingDoesNotAnswer() throws Exception {
+  void aSilentServerFailsTheProbe() throws Exception {
     try (ServerSocket mute = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       InetSocketAddress there = (InetSocketAddress) mute.getLocalSocketAddress();
       assertThatThrownBy(() ->

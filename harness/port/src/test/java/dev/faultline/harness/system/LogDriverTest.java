@@ -160,7 +160,7 @@ class LogDriverTest {
   }
 
   @Test
-  void aDriverThatSaysWhoLeadsTellsHowNodesStand() {
+  void aDriverThatImplementsLeadsReportsStatus() {
     LogDriver telling =
         new LogDriver() {
           @Override

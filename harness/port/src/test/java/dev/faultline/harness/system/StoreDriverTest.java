@@ -190,7 +190,7 @@ class StoreDriverTest {
   }
 
   @Test
-  void aDriverThatSaysWhoLeadsTellsHowNodesStand() {
+  void aDriverThatImplementsLeadsReportsStatus() {
     assertThat(new Versions().reportsStatus()).isTrue();
     assertThat(new Memory(Map.of(), Moment.NEVER, false).reportsStatus()).isFalse();
   }

@@ -31,7 +31,7 @@ class CoveragePointsTest {
   }
 
   @Test
-  void tellsWhenACombinationCameAboutFirst() {
+  void recordsWhenACombinationFirstOccurred() {
     moments.reached("a", 0);
     moments.reached("b", 3);
     moments.reached("a", 10 * SECOND);
@@ -40,7 +40,7 @@ class CoveragePointsTest {
   }
 
   @Test
-  void aHundredKindsAreToldApart() {
+  void aHundredKindsStayDistinct() {
     for (int kind = 0; kind < 100; kind++) {
       moments.reached("m" + kind, kind);
     }

@@ -31,7 +31,7 @@ class DrawsTest {
   }
 
   @Test
-  void nobodyTiesInACalmWorld() {
+  void thereAreNoTiesWithoutBackgroundFaults() {
     assertThat(different(SimulatorFaultRates.CALM)).isEqualTo(100);
   }
 }

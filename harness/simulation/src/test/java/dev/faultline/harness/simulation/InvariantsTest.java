@@ -14,14 +14,14 @@ class InvariantsTest {
   private final Invariants promises = new Invariants();
 
   @Test
-  void theSameFactMayBeToldAgain() {
+  void theSameFactMayBeReportedAgain() {
     assertThat(promises.hold(ONE_LEADER, 3, "n1")).isEqualTo(1);
     assertThat(promises.hold(ONE_LEADER, 3, "n1")).isZero();
     assertThat(promises.hold(ONE_LEADER, 4, "n2")).isEqualTo(2);
   }
 
   @Test
-  void anotherFactAboutTheSameIsABrokenPromise() {
+  void aConflictingFactViolatesTheInvariant() {
     promises.hold(ONE_LEADER, 3, "n1");
     promises.hold(Promise.of("a node votes once"), 3, "n2");
     assertThatThrownBy(() -> promises.hold(ONE_LEADER, 3, "n2"))

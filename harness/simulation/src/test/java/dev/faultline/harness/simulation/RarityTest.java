@@ -9,7 +9,7 @@ class RarityTest {
   private final Rarity rarity = new Rarity();
 
   @Test
-  void whatIsAsCommonAsOthersIsNotRare() {
+  void equallyCommonKindsAreNotRare() {
     for (int i = 0; i < 100; i++) {
       assertThat(rarity.of(String.class)).isEqualTo(1);
       assertThat(rarity.of(Integer.class)).isLessThanOrEqualTo(1.01);

@@ -99,7 +99,7 @@ class SimulatedMachineTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void theWorldGoesOnWithoutANodeThatNeverComesBack(boolean sleeps) throws Exception {
+  void aNodeThatHangsIsReported(boolean sleeps) throws Exception {
     CountDownLatch tested = new CountDownLatch(1);
     AtomicReference<Thread> looping = new AtomicReference<>();
     SimulatedCluster cluster =
@@ -128,7 +128,7 @@ class SimulatedMachineTest {
         .singleElement()
         .asString()
         .startsWith("n2 a node is done at some time with whatever it begins, but n2 never returns")
-        .contains("the message loop of n1", "theWorldGoesOnWithoutANodeThatNeverComesBack");
+        .contains("the message loop of n1", "aNodeThatHangsIsReported");
   }
 
   private static void await(CountDownLatch latch) {

@@ -22,20 +22,20 @@ class SimulatorFaultRatesTest {
           Set.of());
 
   @Test
-  void aWorldIsSparedWhatIsNamedAndNothingElse() {
+  void withoutRemovesOnlyTheNamedFaults() {
     assertThat(BAD.without(List.of(SimulatorFault.LOSS, SimulatorFault.FLICKER)))
         .isEqualTo(new SimulatorFaultRates(1, 2, 3, Map.of(SimulatorFault.DRIFT, 0.3), Set.of()));
     assertThat(BAD.without(List.of())).isEqualTo(BAD);
   }
 
   @Test
-  void aWorldThatIsSparedEverythingIsCalm() {
+  void withoutAllFaultsIsCalm() {
     assertThat(BAD.without(List.of(SimulatorFault.values())))
         .isEqualTo(new SimulatorFaultRates(1, 2, 3, Map.of(), Set.of()));
   }
 
   @Test
-  void eachIllIsMissingInHalfOfTheWorlds() {
+  void eachFaultIsEnabledForHalfOfTheSeeds() {
     RandomGenerator random = new SplittableRandom(1);
     List<SimulatorFaultRates> worlds =
         Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
@@ -50,14 +50,14 @@ class SimulatorFaultRatesTest {
   }
 
   @Test
-  void aWorldHasWhatIsAskedForBesideWhatItHad() {
+  void withAddsToTheExistingFaults() {
     SimulatorFaultRates more = BAD.with(List.of(SimulatorFault.BLACKOUT));
     assertThat(more.share(SimulatorFault.BLACKOUT)).isPositive();
     assertThat(more.without(List.of(SimulatorFault.BLACKOUT))).isEqualTo(BAD);
   }
 
   @Test
-  void whatHitsMessagesIsAimedInHalfOfTheWorlds() {
+  void messageFaultsAreTargetedForHalfOfTheSeeds() {
     RandomGenerator random = new SplittableRandom(1);
     List<SimulatorFaultRates> worlds =
         Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();

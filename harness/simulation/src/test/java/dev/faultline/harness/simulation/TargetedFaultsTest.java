@@ -72,14 +72,14 @@ class TargetedFaultsTest {
   }
 
   @Test
-  void whoeverComesBackMayFindTheLeaderStandStill() {
+  void aRestartMayPauseTheLeader() {
     SimulatedCluster cluster = cluster(1);
     restartNodes(cluster, scheduler);
     assertThat(cluster.moments()).containsKey(REPLACED);
   }
 
   @Test
-  void nobodyIsHitInAWorldThatIsSparedIt() {
+  void nothingHappensIfTheFaultIsDisabled() {
     SimulatedCluster cluster = cluster(0);
     restartNodes(cluster, scheduler);
     assertThat(cluster.moments()).doesNotContainKey(REPLACED);

@@ -143,7 +143,7 @@ class FileRulesTest {
   }
 
   @Test
-  void aRunOfTheSystemUsesThemUnlessItIsToldOtherwise() throws Exception {
+  void rulesAreTheDefaultWorkload() throws Exception {
     Workload workload = read(BANK).rules().orElseThrow();
     assertThat(workload.functions()).containsExactly("transfer", "expect");
     assertThat(workload.probe()).contains(new Question("no-debts", ">= 0"));
@@ -155,7 +155,7 @@ class FileRulesTest {
   }
 
   @Test
-  void clientsOnlyReadAndWriteIfTheFileSaysNoMore() throws Exception {
+  void casIsDisabledUnlessTheFileDefinesIt() throws Exception {
     String store = "name: s\nprogram: s\npeers: direct\nhttp: {read: GET /, write: PUT /";
     Path file = Files.writeString(directory.resolve("store.yaml"), store + "}\n");
     assertThat(run(file, "cas")).isEqualTo("0");
@@ -200,7 +200,7 @@ class FileRulesTest {
         "http: {read: 'GET /{key}', write: 'PUT /{key} {vlaue}'}|did you mean 'value'?",
         "operations: {a: {do: 'PUT / {fro}', arguments: {from: 1..5}}}|did you mean 'from'?",
       })
-  void mistypedVariablesAreToldBeforeAnythingIsSent(String text, String message) {
+  void mistypedVariablesAreReportedBeforeAnythingIsSent(String text, String message) {
     String rules = "\nrules: {b: {ask: GET /, always: 1}}\n";
     String http = text.startsWith("http") ? "" : "http: {}\n";
     assertThatThrownBy(() ->

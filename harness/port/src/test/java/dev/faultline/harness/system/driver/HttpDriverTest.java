@@ -149,7 +149,7 @@ class HttpDriverTest {
   }
 
   @Test
-  void requestsSayWhatTheOperationSays() throws Exception {
+  void operationsAreMappedToRequests() throws Exception {
     answer = "{\"data\": {\"value\": 7}}";
     assertThat(perform(new Operation.Read("x"))).isEqualTo(new Outcome.Ok(Json.of(7), null));
     answer = "{\"data\": {\"value\": 7.0}}";
@@ -378,7 +378,7 @@ class HttpDriverTest {
 
   /** The first node may have forwarded the write before it redirected. */
   @Test
-  void anErrorAfterARedirectIsDefiniteOnlyIfTheFileSaysSo() throws Exception {
+  void anErrorAfterARedirectIsDefiniteOnlyIfConfigured() throws Exception {
     status = 503;
     try (Socket notListening = new Socket()) {
       notListening.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -440,7 +440,7 @@ class HttpDriverTest {
   }
 
   @Test
-  void whatNeverReachedANodeHadNoEffect() throws Exception {
+  void aRequestThatWasNeverSentFails() throws Exception {
     server.stop(0);
     Outcome outcome = perform(new Operation.Write("x", 8));
     assertThat(outcome).isInstanceOf(Outcome.Fail.class);
@@ -456,7 +456,7 @@ class HttpDriverTest {
 
   /** RFC 9110, 15.3.3: the request may never be acted upon. */
   @Test
-  void whatIsAcceptedForLaterIsNotDoneYet() throws Exception {
+  void status202IsIndeterminate() throws Exception {
     status = 202;
     assertThat(perform(new Operation.Write("x", 8))).isInstanceOf(Outcome.Info.class);
     assertThat(perform(new Operation.CompareAndSet("x", 8, 9))).isInstanceOf(Outcome.Info.class);
@@ -479,7 +479,7 @@ class HttpDriverTest {
   }
 
   @Test
-  void whatIsNoNumberIsSeenOnceNumbersWereFoundThere() throws Exception {
+  void garbageIsRecordedOnceNumbersHaveBeenRead() throws Exception {
     try (ClientFactory clients = clients()) {
       Client client = clients.open("n1").toCompletableFuture().get();
       answer = "{\"data\": {\"value\": \"many\"}}";

@@ -185,7 +185,7 @@ class SqlDriverTest {
   }
 
   @Test
-  void anAnswerThatSaysNothingOfAChangeChangesNothing() throws Exception {
+  void anUnrecognizedCasResultIsNotAFailedComparison() throws Exception {
     String file = FILE.replaceFirst("cas: .*", "cas: select 'conflict'");
     try (ClientFactory clients = system(file).clients(NODES, Duration.ofSeconds(30))) {
       assertThat(invoke(open(clients), new Operation.CompareAndSet("k", 8, 9)))
@@ -259,7 +259,7 @@ class SqlDriverTest {
   }
 
   @Test
-  void whatTakesTooLongNeverCommits() throws Exception {
+  void aTransactionThatTimesOutNeverCommits() throws Exception {
     SystemUnderTest system = system(FILE);
     try (ClientFactory patient = system.clients(NODES, Duration.ofSeconds(30));
         ClientFactory hasty = system.clients(NODES, Duration.ofMillis(300));
@@ -372,7 +372,7 @@ class SqlDriverTest {
   }
 
   @Test
-  void onlyAnAnswerThatSaysRolledBackMakesAFailedCommitDefinite() {
+  void aFailedCommitIsDefiniteOnlyIfItWasRolledBack() {
     assertThat(writeThrough(failingAtCommit("40001"))).isInstanceOf(Outcome.Fail.class);
     assertThat(writeThrough(failingAtCommit("23505"))).isInstanceOf(Outcome.Fail.class);
     assertThat(writeThrough(failingAtCommit("40003"))).isInstanceOf(Outcome.Info.class);

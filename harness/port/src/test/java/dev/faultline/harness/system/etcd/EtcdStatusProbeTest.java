@@ -56,7 +56,7 @@ class EtcdStatusProbeTest {
   }
 
   @Test
-  void tellsTheVersionThatANodeTells() {
+  void reportsTheVersion() {
     assertThat(probe().version("n1", PATIENCE))
         .succeedsWithin(PATIENCE)
         .isEqualTo(Optional.of("3.5.16"));
@@ -71,7 +71,7 @@ class EtcdStatusProbeTest {
   }
 
   @Test
-  void tellsHowANodeStands() {
+  void reportsTheStatus() {
     assertThat(probe().status("n1", PATIENCE))
         .succeedsWithin(PATIENCE)
         .satisfies(status -> {
@@ -83,7 +83,7 @@ class EtcdStatusProbeTest {
 
   /** Where there was no such field yet, it reads as 0. */
   @Test
-  void anEtcdThatDoesNotTellWhatItHasAppliedIsTakenToHaveAppliedAll() {
+  void withoutAnAppliedIndexTheCommitIndexIsUsed() {
     version = "3.3.15";
     assertThat(probe().status("n1", PATIENCE))
         .succeedsWithin(PATIENCE)

@@ -68,7 +68,7 @@ class EtcdSystemTest {
   }
 
   @Test
-  void aNodeThatJoinsIsToldTheMembersOfNow() {
+  void aJoiningNodeIsGivenTheCurrentMembers() {
     NodeAddresses second = Nodes.second(Optional.empty());
     assertThat(etcd.container(second, SystemOptions.STANDARD).words())
         .contains("--initial-cluster-state=new");

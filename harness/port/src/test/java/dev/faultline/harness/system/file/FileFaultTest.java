@@ -78,7 +78,7 @@ class FileFaultTest {
   }
 
   @Test
-  void whatACommandLeavesInTheBackgroundIsNotWaitedFor() throws Exception {
+  void backgroundProcessesOfACommandAreNotAwaited() throws Exception {
     FaultProvider fault =
         fault("{begin: \"sleep 60 & echo $! >child\", end: \"kill $(cat child)\"}");
     fault.begin(node(true, 1));
@@ -95,7 +95,7 @@ class FileFaultTest {
   }
 
   @Test
-  void whatWasDoneToAProcessIsOverWithIt() throws Exception {
+  void aFaultOnAProcessEndsWithThatProcess() throws Exception {
     FaultProvider fault = fault("{begin: \"kill -STOP {pid}\", end: \"kill -CONT {pid}\"}");
     fault.end(node(false, 1));
     assertThatThrownBy(() -> fault.begin(node(false, 1))).hasMessage("n2 is not running");
@@ -165,7 +165,7 @@ class FileFaultTest {
         "{begin: 'kill {pdi}'} | unknown variable '{pdi}'; did you mean 'pid'?",
         "x | a fault must be a mapping of 'key: value' pairs"
       })
-  void mistakesAreToldWithTheirPlace(String said, String why) {
+  void mistakesAreReportedWithTheirPosition(String said, String why) {
     assertThatThrownBy(() -> fault(said))
         .isInstanceOf(UserError.class)
         .hasMessageContaining("db.yaml:5:")

@@ -136,7 +136,7 @@ class SystemFileTest {
   }
 
   @Test
-  void javaIsToldWhatItsNamesForPeersStandFor() throws Exception {
+  void javaNodesGetAHostsFileForTheirPeers() throws Exception {
     SystemUnderTest system = read(LEAST.replace("addresses", "names") + "ports: {quorum: 2888}\n");
     NodeAddresses node = Nodes.secondByNames();
     assertThat(system.process(node, SystemOptions.STANDARD).environment())
@@ -160,7 +160,7 @@ class SystemFileTest {
   }
 
   @Test
-  void aFileCanTellANodeBehindAProxyWhereToListen() throws Exception {
+  void aFileCanConfigureTheListenAddressBehindAProxy() throws Exception {
     SystemUnderTest system =
         read(
             """
@@ -211,7 +211,7 @@ class SystemFileTest {
   }
 
   @Test
-  void aNodeThatSpeaksTlsIsToldMore() throws Exception {
+  void tlsAddsArgumentsAndEnvironment() throws Exception {
     SystemUnderTest plain =
         read(
             LEAST
@@ -245,7 +245,7 @@ class SystemFileTest {
   }
 
   @Test
-  void whatIsNotSaidHasADefault() throws Exception {
+  void omittedKeysHaveDefaults() throws Exception {
     SystemUnderTest system = read(LEAST + "image: db\n");
     ContainerImage image = system.image(SystemOptions.STANDARD).orElseThrow();
     assertThat(image.clientPort()).isEqualTo(2379);
@@ -342,7 +342,7 @@ class SystemFileTest {
   }
 
   @Test
-  void aSystemThatDoesNotSayHowItIsSpokenToIsAskedAsEtcdAndSaysSo() throws Exception {
+  void theApiDefaultsToEtcdWithAHint() throws Exception {
     assertThat(read(LEAST).adviceOnStart()).contains("'api: none'");
     assertThat(read(LEAST + "api: etcd-v3\n").adviceOnStart()).isEmpty();
   }
@@ -421,7 +421,7 @@ class SystemFileTest {
   }
 
   @Test
-  void aClientClassIsMadeOnceAndTellsNoStatusUnlessItSaysSo() throws Exception {
+  void aClientClassIsCreatedOnceAndReportsNoStatusByDefault() throws Exception {
     SystemUnderTest system =
         read(LEAST + "client: dev.faultline.harness.system.file.SystemFileTest$Silent\n");
     assertThat(system.reportsStatus()).isFalse();

@@ -46,7 +46,7 @@ class TemplateTest {
   }
 
   @Test
-  void whatThereIsNotIsRepeatedNoTimes() {
+  void aFormatForAnAbsentValueExpandsToNothing() {
     assertThat(
             template("<{socks:socks5://ADDRESS}>")
                 .fillIn(Nodes.second(Optional.empty()), SystemOptions.STANDARD))

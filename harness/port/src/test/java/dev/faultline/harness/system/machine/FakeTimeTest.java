@@ -83,7 +83,7 @@ class FakeTimeTest {
   }
 
   @Test
-  void whatANodeIsToldAlreadyStays() throws IOException {
+  void theExistingEnvironmentIsKept() throws IOException {
     Launch timed = clock(Map.of("A", "b", "LD_PRELOAD", "libown.so")).launch();
 
     assertThat(timed.words()).containsExactly("server");

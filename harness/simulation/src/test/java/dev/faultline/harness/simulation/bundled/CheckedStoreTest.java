@@ -80,7 +80,7 @@ class CheckedStoreTest {
   }
 
   @Test
-  void aWatcherIsToldOfEachChangeByTheNextStep() {
+  void aWatcherMustBeNotifiedByTheNextStep() {
     n2.watched(() -> false);
     Runnable close = n2.watched(() -> true);
     n2.due(0, () -> LEADS); // Nothing has changed.

@@ -42,7 +42,7 @@ class FollowerLivenessChecksTest {
   }
 
   @Test
-  void aNodeTellsALeaderOfAnEarlierTermOfItsOwn() {
+  void aNodeMustAnswerALeaderOfAnEarlierTerm() {
     n1.term(3, null).receives("n2", heartbeat(2, 1), toSecond(answer(3, false, 1)));
     SharedMachines.assertBreaks(
         ServerInvariant.ANSWERS_LEADERS, () -> n1.receives("n2", heartbeat(2, 2)));

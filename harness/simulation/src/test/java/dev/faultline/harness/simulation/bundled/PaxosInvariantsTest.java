@@ -43,7 +43,7 @@ class PaxosInvariantsTest {
   }
 
   @Test
-  void soIsWhatIsAccepted() {
+  void acceptedValuesMustBeDurableBeforeTheReply() {
     n1.accepts(3, A).sends(new MultiPaxosMessage.Accepted(3, List.of(1L), 0));
     SharedMachines.assertBreaks(
         ServerInvariant.STABLE_STORAGE,
@@ -87,7 +87,7 @@ class PaxosInvariantsTest {
   }
 
   @Test
-  void whatIsChosenIsProposedAgain() {
+  void aChosenValueMustBeProposedAgain() {
     n1.accepts(3, A);
     n2.accepts(3, A);
     n3.leads(5).sends(new MultiPaxosMessage.Accept(5, List.of(A), 0, 1));

@@ -109,7 +109,7 @@ class RaftCoveragePointsTest {
   }
 
   @Test
-  void anOldLogIsToldFromAVoteThatIsGiven() {
+  void aVoteRefusedForAnOldLogIsDistinguishedFromAGrantedOne() {
     hear(B, append(1, 0, 0, 1, 1));
     nowNanos = core.nextDeadlineNanos();
     hear(C, new RaftMessage.VoteRequest(2, 1, 1, false));
@@ -150,7 +150,7 @@ class RaftCoveragePointsTest {
   }
 
   @Test
-  void aVoteInTheTermOfAnEarlierLife() {
+  void aVoteRequestInTheTermBeforeARestart() {
     hear(B, new RaftMessage.VoteRequest(1, 0, 0, false));
     begin(2);
     hear(C, new RaftMessage.VoteRequest(1, 0, 0, false));

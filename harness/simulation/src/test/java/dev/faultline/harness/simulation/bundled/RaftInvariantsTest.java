@@ -118,7 +118,7 @@ class RaftInvariantsTest {
   }
 
   @Test
-  void whatIsCommittedStaysSo() {
+  void theCommitIndexMustNotDecrease() {
     commitTwoEntries();
     SharedMachines.assertBreaks(ServerInvariant.COMMITTED_STAYS, () -> n1.commits(1));
   }
@@ -400,7 +400,7 @@ class RaftInvariantsTest {
   }
 
   @Test
-  void aLeaderHasWhatClientsWereToldOf() {
+  void aLeaderMustHaveEveryAcknowledgedWrite() {
     Entry early = entry(1, 1, 'a');
     n1.term(1, "n1").leads().appends(early);
     n1.promises.answeredEarly(((Payload.Command) early.payload()).command());

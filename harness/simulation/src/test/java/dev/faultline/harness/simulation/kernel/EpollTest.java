@@ -27,7 +27,7 @@ class EpollTest {
   }
 
   @Test
-  void aFileIsToldOfAsLongAsItIsReady() {
+  void levelTriggeredEventsRepeatWhileTheFileIsReady() {
     epoll.control(ADD, 1, counter, POLLIN, 7);
     assertThat(reported(9)).isEmpty();
     counter.set();
@@ -38,7 +38,7 @@ class EpollTest {
   }
 
   @Test
-  void newsAreToldOfOnce() {
+  void edgeTriggeredEventsAreReportedOnce() {
     counter.set();
     epoll.control(ADD, 1, counter, POLLIN | EPOLLET, 7);
     assertThat(reported(9)).containsExactly(7L);
@@ -50,7 +50,7 @@ class EpollTest {
   }
 
   @Test
-  void oneThatIsToldOfOnceIsQuietUntilItIsChanged() {
+  void aOneShotEventIsDisabledUntilModified() {
     epoll.control(ADD, 1, counter, POLLIN | EPOLLONESHOT, 7);
     counter.set();
     assertThat(reported(9)).containsExactly(7L);
@@ -61,7 +61,7 @@ class EpollTest {
   }
 
   @Test
-  void whatDidNotFitComesFirstNextTime() {
+  void eventsBeyondMaxEventsComeFirstNextTime() {
     for (int i = 0; i < 3; i++) {
       EventFd each = new EventFd(OWNER, 1, false);
       epoll.control(ADD, i, each, POLLIN, i);

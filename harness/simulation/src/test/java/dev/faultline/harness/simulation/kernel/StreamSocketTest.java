@@ -82,7 +82,7 @@ class StreamSocketTest {
   }
 
   @Test
-  void whatWasReceivedIsReadBeforeTheEnd() {
+  void receivedDataIsReadBeforeEndOfFile() {
     StreamSocket server = connect();
     write(client, "last words");
     client.shutdown(/* input= */ false, /* output= */ true);
@@ -97,7 +97,7 @@ class StreamSocketTest {
   }
 
   @Test
-  void whoClosesWithoutReadingResets() {
+  void closingWithUnreadDataResets() {
     StreamSocket server = connect();
     write(client, "unread");
     scheduler.runUntilIdle();
@@ -120,7 +120,7 @@ class StreamSocketTest {
   }
 
   @Test
-  void whoLosesItsPowerKnowsNoConnectionAnyMore() {
+  void aPowerLossForgetsAllConnections() {
     StreamSocket server = connect();
     network.losePower(server.owner());
     scheduler.runUntilIdle();
@@ -131,7 +131,7 @@ class StreamSocketTest {
 
   /** As after a crash: the port is free at once only for who says so. */
   @Test
-  void whoEndsAConnectionFirstKeepsItsPortForAMinute() {
+  void theSideThatClosesFirstEntersTimeWait() {
     StreamSocket server = connect();
     listener.close();
     server.close();

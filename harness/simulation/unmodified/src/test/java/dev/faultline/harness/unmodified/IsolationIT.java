@@ -237,7 +237,7 @@ class IsolationIT {
   }
 
   @Test
-  void aSeedDecidesTimeChanceAndWhoseTurnItIs() throws Exception {
+  void aSeedDeterminesTimeRandomnessAndScheduling() throws Exception {
     List<String> first = printed(Race.class, "first", 1);
     List<String> twice;
     try (var _ = ScratchFolder.open()) { // As another simulation has one.

@@ -63,7 +63,7 @@ class OptionsIT {
   }
 
   @Test
-  void assertionsAreCheckedWhereTheCommandSaysSo() throws Exception {
+  void assertionsAreEnabledByTheCommandLine() throws Exception {
     assertThat(SimulatedProgram.run(Asserting.class, 1, directory))
         .containsExactly("checked", "checked", "[exit code 0]");
   }

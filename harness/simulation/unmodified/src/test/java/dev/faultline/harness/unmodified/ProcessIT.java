@@ -62,7 +62,7 @@ class ProcessIT {
   }
 
   @Test
-  void aJvmEndsWithItsLastThreadAndTellsOfMain() throws Exception {
+  void aJvmEndsWithItsLastThreadAndExitsWithOneIfMainThrew() throws Exception {
     assertThat(SimulatedProgram.run(Thrower.class, 1, directory))
         .contains("goes on")
         .endsWith("[exit code 1]");
@@ -82,7 +82,7 @@ class ProcessIT {
   }
 
   @Test
-  void whatOtherThreadsThrowIsNotTheCodeOfItsEnd() throws Exception {
+  void exceptionsInOtherThreadsDoNotChangeTheExitCode() throws Exception {
     assertThat(SimulatedProgram.run(Returner.class, 1, directory)).endsWith("[exit code 0]");
   }
 
@@ -254,7 +254,7 @@ class ProcessIT {
 
   @Tag("nightly")
   @Test
-  void whatADeadProcessHadIsThereForItsNextLife() throws Exception {
+  void resourcesOfAKilledProcessAreAvailableAfterARestart() throws Exception {
     assertThat(
             SimulatedProgram.run(
                 Mortal.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory))

@@ -181,7 +181,7 @@ class SharedClassesIT {
   }
 
   @Test
-  void threadsRaceInAWorldThatHasRaces() throws Exception {
+  void threadsRaceOnlyWithTheRaceFault() throws Exception {
     Path calm = Files.createDirectory(directory.resolve("calm"));
     Path racing = Files.createDirectory(directory.resolve("racing"));
 
