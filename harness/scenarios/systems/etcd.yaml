@@ -53,3 +53,38 @@ health: /health      # answers 200 when a linearizable read succeeds
 peer-health: /version
 clock: kernel        # Go reads the time from the kernel without libc
 api: etcd-v3
+
+variants: # hunts choose one value of each; small limits make rare code paths common
+  nodes: [1, 3, 3, 3, 3, 5]
+  --snapshot-count: [default, 10, 50, 200]
+  --snapshot-catchup-entries | --experimental-snapshot-catchup-entries: [5, 50]
+  --compaction-batch-limit | --experimental-compaction-batch-limit: [default, 5, 20, 100]
+  --backend-batch-limit: [default, default, 5, 50]
+  --backend-batch-interval: [default, default, 20ms, 1s]
+  --watch-progress-notify-interval | --experimental-watch-progress-notify-interval: [default, 100ms]
+  --pre-vote: [true, false]
+variant-probe: [--version] # 'etcd FLAG --version' fails if this version lacks the flag
+
+snapshot-after: # a follower that misses this many writes needs a snapshot
+  - {writes: 100, arguments: [--snapshot-count=20, --snapshot-catchup-entries=10]}
+  - {writes: 100, arguments: [--snapshot-count=20, --experimental-snapshot-catchup-entries=10]}
+  - {writes: 5300, arguments: [--snapshot-count=200]} # before 3.5.14, a leader always keeps 5,000 entries
+
+maintenance:
+  defragment:
+    description: Rewrite one member's database file
+    requests: POST /v3/maintenance/defragment {}
+  compact:
+    description: Discard all revisions before the newest
+    requests:
+      - POST /v3/maintenance/status {}
+      - 'POST /v3/kv/compaction {"revision": "{/header/revision}"}'
+  transfer-leadership:
+    description: Make one member the leader
+    any-node: true # only the leader accepts the second request
+    requests:
+      - POST /v3/maintenance/status {}
+      - 'POST /v3/maintenance/transfer-leadership {"targetID": "{/header/member_id}"}'
+  backup:
+    description: Download a snapshot of one member's database
+    requests: POST /v3/maintenance/snapshot {}

@@ -21,8 +21,9 @@ public final class Disruptions {
             .toList();
     this.powerFailures =
         windows.phases().stream().filter(phase -> phase.name().equals(Phase.POWER_FAILED)).toList();
+    // A compaction that reported an error counts as skipped, but may still have taken effect.
     this.firstCompaction =
-        faults.stream()
+        windows.windows().stream()
             .filter(Disruptions::mayCompact)
             .mapToInt(FaultWindow::startEvent)
             .min()

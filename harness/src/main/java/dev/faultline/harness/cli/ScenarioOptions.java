@@ -56,6 +56,7 @@ final class ScenarioOptions {
                   FaultSettings.FAULTS,
                   FaultSettings.EVERY,
                   FaultSettings.FOR,
+                  FaultSettings.UNTIL,
                   FaultSettings.PLAN,
                   FaultSettings.WIPE_ON_RESTART,
                   FaultSettings.CORRUPT_FILES,

@@ -65,7 +65,7 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
           case Trigger.After(Trigger.Event event, Duration delay) ->
               new Trigger.After(event, shift(delay, maxShift, random));
         };
-    return new FaultStep(step.id(), trigger, step.duration(), step.fault());
+    return step.withTrigger(trigger);
   }
 
   private static Duration shift(Duration time, Duration maxShift, RandomGenerator random) {

@@ -28,6 +28,7 @@ final class RunDraft {
   private final SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
   private final Set<ScenarioKey<?>> pinned = new HashSet<>();
   private final List<String> addedFaults = new ArrayList<>();
+  private final Map<String, String> arguments = new LinkedHashMap<>();
   private final Map<String, RandomGenerator> streams = new HashMap<>();
 
   /** The number of heartbeats per election timeout. */
@@ -87,6 +88,11 @@ final class RunDraft {
     addedFaults.add(fault);
   }
 
+  /** Adds an argument of the form {@code name=value}, replacing one with the same name. */
+  void addArgument(String argument) {
+    arguments.put(SystemVariants.name(argument), argument);
+  }
+
   /** Returns the value that an option has so far. A value from the user takes precedence. */
   Optional<String> get(ScenarioKey<?> key) {
     return space.given().text(key).or(() -> Optional.ofNullable(options.get(key)));
@@ -104,6 +110,10 @@ final class RunDraft {
 
   SequencedMap<ScenarioKey<?>, String> options() {
     return new LinkedHashMap<>(options);
+  }
+
+  List<String> addedArguments() {
+    return List.copyOf(arguments.values());
   }
 
   List<String> addedFaults() {

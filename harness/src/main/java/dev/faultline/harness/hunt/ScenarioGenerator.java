@@ -60,13 +60,18 @@ public final class ScenarioGenerator {
   static List<Strategy> strategies(SearchSpace space) {
     List<Strategy> all = new ArrayList<>();
     all.add(new CommonOptions());
-    if (space.isLinuxProgram() && space.hasWatchStreams()) {
-      all.add(new WatchOptions());
-    }
+    all.add(space.variants());
     if (space.isLinuxProgram()) {
       all.add(new Themes());
     }
     all.add(RoleTargets.of(space));
+    space.variants().snapshotRule().ifPresent(rule -> all.add(new LaggingNode(rule)));
+    if (space.isLinuxProgram() && space.hasWatchStreams()) {
+      all.add(new WatchOptions());
+    }
+    if (!space.maintenance().isEmpty()) {
+      all.add(new MaintenanceMix(space.maintenance()));
+    }
     if (space.changesMembers()) {
       all.add(ScenarioGenerator::changeMembers);
     }
@@ -100,6 +105,7 @@ public final class ScenarioGenerator {
             FaultSettings.FAULTS,
             FaultSettings.EVERY,
             FaultSettings.FOR,
+            FaultSettings.UNTIL,
             Workloads.WORKLOAD,
             SimulatorFaultOptions.WITH,
             CommonOptions.PROGRESS_REQUESTS,
@@ -133,6 +139,7 @@ public final class ScenarioGenerator {
     // Given options take precedence. Values were drawn for them anyway, so that setting one option
     // does not change the others.
     drawn.keySet().removeIf(key -> given.text(key).isPresent());
+    addArguments(run.addedArguments(), drawn);
     // The remaining options must be consistent with the given and the generated ones.
     Scenario scenario =
         Scenario.resolve(
@@ -154,8 +161,21 @@ public final class ScenarioGenerator {
     return drawn;
   }
 
+  /** Puts the generated arguments before those that the user gave, which replace their like. */
+  private void addArguments(List<String> generated, Map<ScenarioKey<?>, String> drawn) {
+    List<String> givenNames = space.arguments().stream().map(SystemVariants::name).toList();
+    List<String> arguments = new ArrayList<>(generated);
+    arguments.removeIf(argument -> givenNames.contains(SystemVariants.name(argument)));
+    if (!arguments.isEmpty()) {
+      arguments.addAll(space.arguments());
+      drawn.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
+    }
+  }
+
   private static void changeMembers(RunDraft run) {
-    if (run.random("members").nextInt(MEMBER_CHANGES_ONE_IN) == 0 && !run.hasOneNode()) {
+    if (run.random("members").nextInt(MEMBER_CHANGES_ONE_IN) == 0
+        && !run.hasOneNode()
+        && run.get(FaultSettings.UNTIL).isEmpty()) {
       run.addFault(SearchSpace.MEMBER);
     }
   }

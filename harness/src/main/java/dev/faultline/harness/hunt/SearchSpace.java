@@ -12,6 +12,8 @@ import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.nemeses.fault.FaultSpec;
 import java.util.LinkedHashMap;
@@ -30,6 +32,9 @@ import java.util.stream.Stream;
  * @param faults the faults that the system should tolerate: the option text for each kind
  * @param diskFaults the disk faults that it should tolerate in addition
  * @param tunings the tuning arguments of an in-process server; empty for other systems
+ * @param arguments the program arguments among the given options
+ * @param variants the configurations that the system declares
+ * @param maintenance the names of its maintenance operations that work in simulation
  * @param isLinuxProgram whether the nodes run in the simulator for Linux programs
  * @param workloads the usable workloads: the option names of each, by workload name
  */
@@ -38,6 +43,9 @@ record SearchSpace(
     Map<String, String> faults,
     List<String> diskFaults,
     List<String> tunings,
+    List<String> arguments,
+    SystemVariants variants,
+    List<String> maintenance,
     boolean isLinuxProgram,
     boolean changesMembers,
     Map<String, Set<String>> workloads) {
@@ -71,6 +79,10 @@ record SearchSpace(
     if (scenario.cluster().nodes() >= REPLICATED) {
       ofSystem = ofSystem.without(ClusterSettings.NODES);
     }
+    SystemVariants variants = SystemVariants.of(scenario);
+    for (ScenarioKey<?> key : variants.keys()) {
+      ofSystem = ofSystem.without(key);
+    }
     GivenOptions given = ofSystem.overlaidWith(asked);
     boolean isLinuxProgram =
         RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR);
@@ -81,6 +93,9 @@ record SearchSpace(
         RunSetup.isSimulatedInProcess(scenario)
             ? RunSetup.askSimulator(scenario, Simulator::variants)
             : List.of(),
+        scenario.cluster().options().arguments(),
+        variants,
+        maintenance(asked, scenario),
         isLinuxProgram,
         isPossible(asked, FaultSettings.FAULTS, MEMBER),
         workloads(asked, scenario, given));
@@ -119,6 +134,19 @@ record SearchSpace(
     return Stream.of(LEADER_DISK_STALL, POWER_CUT)
         .filter(fault -> mayLosePower || !fault.equals(POWER_CUT))
         .filter(fault -> isPossible(asked, FaultSettings.FAULTS, fault))
+        .toList();
+  }
+
+  private static List<String> maintenance(GivenOptions asked, Scenario scenario) {
+    return RunSetup.ask(
+            scenario,
+            system ->
+                system.faults().stream()
+                    .filter(Maintenance.class::isInstance)
+                    .map(FaultProvider::name)
+                    .toList())
+        .stream()
+        .filter(name -> isPossible(asked, FaultSettings.FAULTS, name))
         .toList();
   }
 
@@ -206,6 +234,9 @@ record SearchSpace(
         faults,
         diskFaults.stream().filter(other.diskFaults::contains).toList(),
         tunings,
+        arguments,
+        variants.inCommonWith(other.variants),
+        maintenance.stream().filter(other.maintenance::contains).toList(),
         isLinuxProgram && other.isLinuxProgram,
         changesMembers && other.changesMembers,
         workloads);

@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.random.RandomGenerator;
@@ -17,7 +18,8 @@ final class WatchOptions implements Strategy {
   @Override
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("watch options");
-    switch (random.nextInt(8)) {
+    boolean needsSnapshot = run.get(FaultSettings.UNTIL).isPresent();
+    switch (needsSnapshot && random.nextInt(4) > 0 ? 1 : random.nextInt(8)) {
       case 0 -> run.choose(TRAFFIC, random, "standard", "deletes,frequent-compaction");
       case 1, 2, 3 -> {
         run.choose(STYLES, random, "long-lived,future", "long-lived,shared,future");

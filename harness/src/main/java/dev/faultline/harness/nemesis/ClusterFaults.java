@@ -8,6 +8,7 @@ import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Roles;
@@ -113,11 +114,34 @@ public final class ClusterFaults implements CustomFaults {
     return new OfferedFault(
         new CustomFault(provider.name()),
         provider.description(),
-        provider.reach(),
+        provider instanceof Maintenance ? Reach.NODE : provider.reach(),
         provider.mayCrashNodes(),
-        platform == Platform.IN_PROCESS_SIMULATOR
-            ? Optional.of("nothing from outside reaches the simulated nodes of " + system.name())
-            : provider.refusal(platform.kind().word()));
+        refusal(provider, platform, system));
+  }
+
+  private static Optional<String> refusal(
+      FaultProvider provider, Platform platform, SystemUnderTest system) {
+    if (platform == Platform.IN_PROCESS_SIMULATOR) {
+      return Optional.of("nothing from outside reaches the simulated nodes of " + system.name());
+    }
+    if (platform == Platform.EXISTING && provider instanceof Maintenance) {
+      return Optional.of("maintenance would affect other applications on an existing cluster");
+    }
+    return provider.refusal(platform.kind().word());
+  }
+
+  @Override
+  public boolean isMaintenance(CustomFault fault) {
+    Known of = known.get(fault);
+    return of != null && of.provider() instanceof Maintenance;
+  }
+
+  @Override
+  public CompletionStage<Void> perform(CustomFault operation, String node) {
+    Known of = Objects.requireNonNull(known.get(operation), operation.word());
+    return reached(of, List.of(node))
+        .thenCompose(target -> cluster.maintain((Maintenance) of.provider(), target))
+        .thenRun(() -> {});
   }
 
   @Override

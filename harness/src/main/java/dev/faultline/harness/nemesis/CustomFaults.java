@@ -61,6 +61,19 @@ public interface CustomFaults {
    */
   CompletionStage<Void> apply(CustomFault fault, Set<String> nodes);
 
+  /**
+   * Returns whether {@code fault} is a maintenance operation, which is {@linkplain #perform
+   * performed} instead of being applied and removed.
+   */
+  default boolean isMaintenance(CustomFault fault) {
+    return false;
+  }
+
+  /** Performs a maintenance operation on {@code node}, and fails as the operation does. */
+  default CompletionStage<Void> perform(CustomFault operation, String node) {
+    return CompletableFuture.failedFuture(new IllegalArgumentException(operation.word()));
+  }
+
   /** Probes whether {@code fault}, which has been applied, is in effect on {@code node}. */
   CompletionStage<Sight> look(CustomFault fault, String node);
 }

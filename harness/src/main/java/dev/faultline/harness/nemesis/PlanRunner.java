@@ -27,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Executes a fault plan against a cluster, on a run's event loop.
@@ -76,6 +77,9 @@ public final class PlanRunner {
 
   /** Whether a node that a fault has crashed loses all of its data before it is restarted. */
   final boolean wipesOnRestart;
+
+  /** The number of client writes that the system has acknowledged so far. */
+  long acknowledgedWrites;
 
   private final FaultPlan plan;
   private final LeaderFinder.Watch watch;
@@ -189,6 +193,25 @@ public final class PlanRunner {
   /** Returns the faults that are active. Must be called on the loop. */
   public ActiveFaults activeFaults() {
     return reconciler.faults();
+  }
+
+  /** Counts a client write that the system has acknowledged. Must be called on the loop. */
+  public void writeAcknowledged() {
+    acknowledgedWrites++;
+  }
+
+  /** Returns how many more writes the active faults wait for. Must be called on the loop. */
+  public long missingWrites() {
+    return faultSteps().mapToLong(StepRun::missingWrites).max().orElse(0);
+  }
+
+  /** Returns the targets of the active faults. Must be called on the loop. */
+  public List<String> activeTargets() {
+    return faultSteps().flatMap(run -> run.activeTargets().stream()).toList();
+  }
+
+  private Stream<StepRun> faultSteps() {
+    return runs.values().stream().filter(StepRun.class::isInstance).map(StepRun.class::cast);
   }
 
   /** Returns the current record of every step, in plan order. Must be called on the loop. */

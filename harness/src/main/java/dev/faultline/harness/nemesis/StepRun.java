@@ -1,15 +1,21 @@
 package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
+import dev.faultline.harness.loop.Defects;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFault;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault.Symptom;
 import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.NumberText;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +36,8 @@ final class StepRun implements Step {
     WAITING,
     LOOKING_UP,
     ACTIVE,
+    /** A maintenance operation is in progress. It ends by itself, and leaves nothing to heal. */
+    PERFORMING,
     HEALING,
     ENDED
   }
@@ -43,6 +51,7 @@ final class StepRun implements Step {
   private @Nullable ActiveFault active;
   private @Nullable Evidence evidence;
   private Scheduler.@Nullable Timer stop;
+  private @Nullable ConditionWait wait;
 
   StepRun(FaultStep step, PlanRunner runner) {
     this.step = step;
@@ -75,6 +84,11 @@ final class StepRun implements Step {
     active = fault;
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, found);
     runner.log.started(record);
+    if (step.fault().kind() instanceof CustomFault custom
+        && runner.customFaults.isMaintenance(custom)) {
+      perform(custom, fault.targets().getFirst());
+      return;
+    }
     fault.targets().forEach(runner.found::remove);
     stop = runner.loop.after(step.duration().toNanos(), this::timeIsUp);
     runner.reconciler.add(
@@ -102,8 +116,63 @@ final class StepRun implements Step {
                   ? ""
                   : "its links changed within " + NumberText.duration(settled.skewNanos()));
           look(fault);
+          step.until().ifPresent(condition -> await(condition, fault));
           runner.observed(new Trigger.FaultStarted(step.id()));
         });
+  }
+
+  private void perform(CustomFault operation, String node) {
+    state = State.PERFORMING;
+    runner.log.placed(step.id());
+    runner.call(
+        () -> runner.customFaults.perform(operation, node),
+        step.duration(),
+        (unused, error) -> {
+          if (error == null) {
+            performed(Effect.EFFECTIVE, "it finished");
+          } else if (StageFailure.cause(error) instanceof Maintenance.RejectedException) {
+            performed(Effect.SKIPPED, StageFailure.words(error));
+          } else if (Defects.isProgrammingError(error)) {
+            performed(Effect.INEFFECTIVE, "it threw " + StageFailure.cause(error));
+          } else {
+            performed(Effect.EFFECTIVE, "it did not finish: " + StageFailure.words(error));
+          }
+        });
+    runner.observed(new Trigger.FaultStarted(step.id()));
+  }
+
+  private void performed(Effect effect, String outcome) {
+    if (state == State.PERFORMING) {
+      conclude(effect, outcome);
+      runner.log.stopped(record);
+      runner.log.healed(step.id());
+      runner.observed(new Trigger.FaultStopped(step.id()));
+      end();
+    }
+  }
+
+  /** Polls until {@code condition} holds, and then ends the fault as if its time were up. */
+  private void await(EndCondition condition, ActiveFault fault) {
+    wait =
+        new ConditionWait(
+            condition,
+            fault.targets(),
+            runner,
+            () -> {
+              if (state == State.ACTIVE && !overtime) {
+                Objects.requireNonNull(stop).cancel();
+                timeIsUp();
+              }
+            });
+    wait.poll();
+  }
+
+  long missingWrites() {
+    return wait == null ? 0 : wait.missingWrites();
+  }
+
+  List<String> activeTargets() {
+    return state == State.ACTIVE ? record.targets() : List.of();
   }
 
   private void look(ActiveFault fault) {
@@ -157,6 +226,9 @@ final class StepRun implements Step {
       }
     }
     note(record.effect(), why);
+    if (wait != null) {
+      note(record.effect(), wait.stop());
+    }
     runner.log.removing(step.id());
     runner.reconciler.remove(
         fault,
@@ -234,6 +306,7 @@ final class StepRun implements Step {
         skip(List.of(), "the main phase ended while its targets were looked up");
       }
       case ACTIVE -> takeAway("cut short by the end of the main phase");
+      case PERFORMING -> performed(Effect.EFFECTIVE, "the main phase ended before it finished");
       case HEALING, ENDED -> {}
     }
   }

@@ -14,9 +14,11 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Roles;
@@ -27,6 +29,7 @@ import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.MaintenancePlan;
 import dev.faultline.nemeses.plan.PlanGenerator;
 import dev.faultline.results.text.ScreenText;
 import java.util.ArrayList;
@@ -77,8 +80,16 @@ record BreakableCluster(
 
   /** Chooses the simulator for {@code system}, whichever kind of cluster the scenario names. */
   static Simulator simulator(Scenario scenario, SystemUnderTest system, LoadedSystem loaded) {
-    return SimulatorChoice.of(
-        system, scenario.cluster().options(), hasCustomFaults(scenario, loaded));
+    List<FaultProvider> available =
+        hasCustomFaults(scenario, loaded) ? loaded.faults(system, List.of()) : List.of();
+    boolean hasBlockingFaults =
+        asked(scenario, loaded.plan())
+            .filter(CustomFault.class::isInstance)
+            .anyMatch(kind ->
+                available.stream()
+                    .noneMatch(each ->
+                        each instanceof HttpMaintenance && each.name().equals(kind.word())));
+    return SimulatorChoice.of(system, scenario.cluster().options(), hasBlockingFaults);
   }
 
   private static boolean hasCustomFaults(Scenario scenario, LoadedSystem loaded) {
@@ -280,9 +291,9 @@ record BreakableCluster(
   }
 
   private FaultPlan draw(SupportedFaults supported, List<String> remarks) {
-    FaultSettings faults = scenario.faults();
+    FaultSettings asked = scenario.faults();
     List<FaultSpec> kinds =
-        new ArrayList<>(faults.kinds().stream().map(supported::resolve).distinct().toList());
+        new ArrayList<>(asked.kinds().stream().map(supported::resolve).distinct().toList());
     // The steps of an upgrade are not drawn one by one; see UpgradeSetup.
     kinds.remove(new FaultSpec(StandardFault.UPGRADE, Optional.empty()));
     if (kinds.stream().anyMatch(spec -> spec.kind() == StandardFault.UPGRADE)) {
@@ -290,20 +301,32 @@ record BreakableCluster(
           "a variant or target of upgrade can be named only in a plan",
           "Use --upgrade-to, and --upgrade-rollback to roll back.");
     }
+    List<FaultSpec> maintenance = kinds.stream().filter(this::isMaintenance).toList();
+    kinds.removeAll(maintenance);
+    PlanGenerator.Settings settings =
+        new PlanGenerator.Settings(
+            scenario.cluster().nodeNames(),
+            supported,
+            kinds,
+            asked.every(),
+            asked.lasting(),
+            scenario.load().duration(),
+            simulator.filter(Simulator::runsPrograms).isPresent());
     PlanGenerator.Drawn drawn =
-        PlanGenerator.draw(
-            scenario.seed().fork("faults").random(),
-            new PlanGenerator.Settings(
-                scenario.cluster().nodeNames(),
-                supported,
-                kinds,
-                faults.every(),
-                faults.lasting(),
-                scenario.load().duration(),
-                simulator.filter(Simulator::runsPrograms).isPresent()));
+        PlanGenerator.draw(scenario.seed().fork("faults").random(), settings);
     if (!drawn.leftOut().isEmpty()) {
       remarks.add("these faults do not fit into --duration and are skipped: " + drawn.leftOut());
     }
-    return drawn.plan();
+    return MaintenancePlan.addTo(
+        asked.until().map(drawn.plan()::withEnd).orElse(drawn.plan()),
+        maintenance,
+        settings,
+        scenario.seed().fork("maintenance").random());
+  }
+
+  private boolean isMaintenance(FaultSpec spec) {
+    return spec.kind() instanceof CustomFault(String name)
+        && faults.stream()
+            .anyMatch(each -> each instanceof Maintenance && each.name().equals(name));
   }
 }

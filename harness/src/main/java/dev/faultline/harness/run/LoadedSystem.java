@@ -15,6 +15,7 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.system.FaultProvider;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.BuiltInSystems;
@@ -143,6 +144,7 @@ record LoadedSystem(
     List<FaultProvider> faults = new ArrayList<>(speaking.faults());
     try {
       for (FaultProvider found : ServiceLoader.load(FaultProvider.class, plugins)) {
+        faults.removeIf(own -> own instanceof Maintenance && own.name().equals(found.name()));
         faults.add(found);
       }
       for (FaultKind kind : asked) {

@@ -19,6 +19,7 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -78,6 +79,7 @@ final class RunLifecycle {
   private final ClientLoad load;
   private final FaultReporter faults;
   private final PlanRunner nemesis;
+  private final FillerWrites filler;
   private final RestartSetup setup;
   private final Supervisor supervisor;
 
@@ -140,6 +142,16 @@ final class RunLifecycle {
             this::announce,
             new Faults(),
             cluster.roles());
+    this.nemesis =
+        new PlanRunner(
+            scheduler, cluster, customFaults, request.plan(), faults, request.restartSettings());
+    this.filler =
+        new FillerWrites(
+            scheduler,
+            clients,
+            nemesis,
+            cluster.nodes(),
+            () -> watch.leader().map(NodeStatus::node));
     this.load =
         new ClientLoad(
             request,
@@ -148,15 +160,15 @@ final class RunLifecycle {
             clients,
             patientClients,
             this.recorder,
-            clients.dependsOnNode()
-                ? finished -> {
-                  recovery.observe(finished);
-                  faults.observe(finished);
-                }
-                : recovery::observe);
-    this.nemesis =
-        new PlanRunner(
-            scheduler, cluster, customFaults, request.plan(), faults, request.restartSettings());
+            finished -> {
+              recovery.observe(finished);
+              if (clients.dependsOnNode()) {
+                faults.observe(finished);
+              }
+              if (finished.outcome() instanceof Outcome.Ok && !finished.operation().isReadOnly()) {
+                nemesis.writeAcknowledged();
+              }
+            });
     this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, watch));
     this.supervisor =
         new Supervisor(
@@ -353,6 +365,9 @@ final class RunLifecycle {
       return;
     }
     var unused = nemesis.begin();
+    if (request.plan().waitsForWrites()) {
+      filler.start();
+    }
     scheduler.after(request.scenario().load().duration().toNanos(), () -> over.complete(null));
   }
 
@@ -363,6 +378,7 @@ final class RunLifecycle {
 
   private CompletionStage<?> heal() {
     inMainPhase = false;
+    filler.stop();
     listener.phase("healing all faults");
     healStartNanos = scheduler.nowNanos();
     recorder.record(NemesisEvents.phase(healStartNanos, Phase.HEAL));

@@ -17,6 +17,7 @@ import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ final class SimulatorChoice {
   /**
    * Returns the simulator for {@code system}.
    *
-   * @param hasCustomFaults whether the run asks for faults that are not built in
+   * @param hasCustomFaults whether the run asks for custom faults that block
    * @throws UserError if it cannot be simulated, as far as that is known without running its nodes
    */
   static Simulator of(SystemUnderTest system, SystemOptions options, boolean hasCustomFaults) {
@@ -93,7 +94,7 @@ final class SimulatorChoice {
         !javaNodes.isEmpty()
             || !EventLoopClientHost.supports(system)
             || hasCustomFaults
-            || !system.faults().isEmpty()
+            || !system.faults().stream().allMatch(HttpMaintenance.class::isInstance)
             || system.startStages(roles.nodes()).stream()
                 .flatMap(stage -> stage.setup().stream())
                 .anyMatch(step -> step.action() instanceof SetupStep.Request);

@@ -10,6 +10,7 @@ import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
+import dev.faultline.nemeses.plan.EndCondition;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -29,6 +30,7 @@ public record FaultSettings(
     List<FaultSpec> kinds,
     Duration every,
     Duration lasting,
+    Optional<EndCondition> until,
     Optional<Path> plan,
     boolean wipeOnRestart,
     List<String> corruptFiles) {
@@ -107,6 +109,16 @@ public record FaultSettings(
       ScenarioKey.time("fault-duration", "3s", "How long each fault lasts.")
           .unusedWhere(FaultSettings::withoutTimes);
 
+  public static final ScenarioKey<Optional<EndCondition>> UNTIL =
+      new ScenarioKey<Optional<EndCondition>>(
+              "fault-until",
+              "CONDITION",
+              "",
+              "End each fault as soon as a condition holds: 'N writes' (that many more are acknowledged) or other-leader. --fault-duration is then the upper limit.",
+              (given, unused) -> given.optional().map(EndCondition::parse),
+              until -> until.map(EndCondition::toString).orElse(""))
+          .unusedWhere(FaultSettings::withoutTimes);
+
   public static final ScenarioKey<Optional<Path>> PLAN =
       new ScenarioKey<>(
           "plan",
@@ -134,7 +146,7 @@ public record FaultSettings(
                   : patterns.stream().map(ScenarioKey::quoted).toList().toString());
 
   static final List<ScenarioKey<?>> KEYS =
-      List.of(FAULTS, EVERY, FOR, PLAN, WIPE_ON_RESTART, CORRUPT_FILES);
+      List.of(FAULTS, EVERY, FOR, UNTIL, PLAN, WIPE_ON_RESTART, CORRUPT_FILES);
 
   /**
    * Parses a list of faults. If no custom faults can exist, an unknown name is rejected here, where

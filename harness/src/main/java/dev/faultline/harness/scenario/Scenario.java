@@ -357,6 +357,7 @@ public record Scenario(
         get(FaultSettings.FAULTS),
         get(FaultSettings.EVERY),
         get(FaultSettings.FOR),
+        get(FaultSettings.UNTIL),
         get(FaultSettings.PLAN),
         get(FaultSettings.WIPE_ON_RESTART),
         get(FaultSettings.CORRUPT_FILES));

@@ -178,7 +178,7 @@ final class ShrinkSearch {
 
   private static FaultStep earlier(FaultStep step, Duration by) {
     return step.trigger() instanceof Trigger.At(Duration at)
-        ? new FaultStep(step.id(), new Trigger.At(at.minus(by)), step.duration(), step.fault())
+        ? step.withTrigger(new Trigger.At(at.minus(by)))
         : step;
   }
 
@@ -188,7 +188,7 @@ final class ShrinkSearch {
       FaultStep step = steps.get(i);
       Duration half = Duration.ofMillis(step.duration().toMillis() / 2);
       if (half.compareTo(MIN_FAULT_DURATION) >= 0) {
-        steps.set(i, new FaultStep(step.id(), step.trigger(), half, step.fault()));
+        steps.set(i, step.withDuration(half));
         reproduces(best.candidate().with(new FaultPlan(steps)));
       }
     }

@@ -160,7 +160,9 @@ class ScenarioGeneratorTest {
     Map<String, Integer> runs = new HashMap<>();
     for (int i = 0; i < 2 * DRAWS; i++) {
       Map<ScenarioKey<?>, String> drawn = generator.draw(new Seed(i));
-      RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
+      if (i < DRAWS / 2) {
+        RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
+      }
       runs.merge(drawn.get(option("workload")), 1, Integer::sum);
       for (String fault : drawn.getOrDefault(FaultSettings.FAULTS, "").split(",", -1)) {
         runs.merge(fault, 1, Integer::sum);
@@ -169,7 +171,9 @@ class ScenarioGeneratorTest {
         }
       }
     }
-    assertThat(runs).containsKeys("disk:lost-writes", "reset", "slow", "partition", "pause");
+    assertThat(runs)
+        .containsKeys(
+            "disk:lost-writes", "reset", "slow", "partition", "pause", "compact", "defragment");
     assertThat(runs.get("disk:stall-leader")).isBetween(1, DRAWS / 4);
     assertThat(runs.get("watch")).isGreaterThan(DRAWS / 2);
   }

@@ -10,6 +10,7 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.CustomFault;
@@ -20,6 +21,7 @@ import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
+import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,6 +129,11 @@ class ClusterFaultsTest {
                   case "faulted" -> CompletableFuture.completedFuture(faulted("" + arguments[0]));
                   case "mayEnd" -> CompletableFuture.completedFuture(null);
                   case "carryOut" -> carriedOut((Callable<?>) arguments[0]);
+                  case "maintain" ->
+                      carriedOut(() -> {
+                        ((Maintenance) arguments[0]).begin((FaultedNode) arguments[1]);
+                        return true;
+                      });
                   default -> method.invoke(cluster, arguments);
                 });
   }
@@ -154,7 +161,7 @@ class ClusterFaultsTest {
     }
   }
 
-  private PlanRunner runner(Noted fault, FaultStep... steps) {
+  private PlanRunner runner(FaultProvider fault, FaultStep... steps) {
     return new PlanRunner(
         loop,
         cluster,
@@ -180,7 +187,7 @@ class ClusterFaultsTest {
         });
   }
 
-  private List<FaultRecord> run(Noted fault, FaultStep... steps) {
+  private List<FaultRecord> run(FaultProvider fault, FaultStep... steps) {
     CompletableFuture<List<FaultRecord>> result =
         runner(fault, steps).begin().toCompletableFuture();
     loop.runFor(Duration.ofMinutes(5));
@@ -202,6 +209,43 @@ class ClusterFaultsTest {
   private static FaultStep step(String id, int at, int stay, Fault fault) {
     return new FaultStep(
         id, new Trigger.At(Duration.ofSeconds(at)), Duration.ofSeconds(stay), fault);
+  }
+
+  @Test
+  void aMaintenanceOperationThatFailsIsNoTrouble() {
+    Maintenance vacuum =
+        new Maintenance() {
+          @Override
+          public String name() {
+            return "vacuum";
+          }
+
+          @Override
+          public String description() {
+            return "has a different outcome on each node";
+          }
+
+          @Override
+          public void begin(FaultedNode node) throws IOException {
+            switch (node.name()) {
+              case "n2" -> throw new RejectedException("not the leader");
+              case "n3" -> throw new IOException("connection reset");
+              default -> {}
+            }
+          }
+        };
+    FaultStep[] steps =
+        cluster.nodes().stream()
+            .map(node ->
+                step(node, 1, 5, new Fault(new CustomFault("vacuum"), Target.ONE, List.of(node))))
+            .toArray(FaultStep[]::new);
+    assertThat(run(vacuum, steps))
+        .extracting(record -> record.effect().word() + ": " + record.detail())
+        .containsExactly(
+            "effective: it finished",
+            "skipped: not the leader",
+            "effective: it did not finish: connection reset");
+    assertThat(troubles).isEmpty();
   }
 
   @Test

@@ -56,13 +56,31 @@ public record FaultPlan(List<FaultStep> steps) {
     return needed;
   }
 
+  /** Returns whether a step needs to know the leader in order to start or to end. */
   static boolean waitsForLeader(FaultStep step) {
+    return startsOnLeaderChange(step)
+        || step.until().filter(EndCondition.OtherLeader.class::isInstance).isPresent();
+  }
+
+  private static boolean startsOnLeaderChange(FaultStep step) {
     return step.trigger() instanceof Trigger.After after
         && after.event() instanceof Trigger.LeaderChanged;
   }
 
   public boolean waitsForLeaderChange() {
-    return steps.stream().anyMatch(FaultPlan::waitsForLeader);
+    return steps.stream().anyMatch(FaultPlan::startsOnLeaderChange);
+  }
+
+  /** Returns whether a step lasts until a number of writes has been acknowledged. */
+  public boolean waitsForWrites() {
+    return steps.stream()
+        .flatMap(step -> step.until().stream())
+        .anyMatch(EndCondition.Writes.class::isInstance);
+  }
+
+  /** Returns this plan with every step ending as soon as {@code condition} holds. */
+  public FaultPlan withEnd(EndCondition condition) {
+    return new FaultPlan(steps.stream().map(step -> step.withEnd(condition)).toList());
   }
 
   /**

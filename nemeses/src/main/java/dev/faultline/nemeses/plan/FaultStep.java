@@ -2,6 +2,30 @@ package dev.faultline.nemeses.plan;
 
 import dev.faultline.nemeses.fault.Fault;
 import java.time.Duration;
+import java.util.Optional;
 
-/** One step of a plan: a fault, the trigger that starts it, and its duration. */
-public record FaultStep(String id, Trigger trigger, Duration duration, Fault fault) {}
+/**
+ * One step of a plan: a fault, the trigger that starts it, and its duration.
+ *
+ * @param until a condition that ends the fault earlier; {@code duration} is then the upper limit
+ */
+public record FaultStep(
+    String id, Trigger trigger, Duration duration, Fault fault, Optional<EndCondition> until) {
+
+  /** Creates a step that lasts for its whole duration. */
+  public FaultStep(String id, Trigger trigger, Duration duration, Fault fault) {
+    this(id, trigger, duration, fault, Optional.empty());
+  }
+
+  public FaultStep withTrigger(Trigger other) {
+    return new FaultStep(id, other, duration, fault, until);
+  }
+
+  public FaultStep withDuration(Duration other) {
+    return new FaultStep(id, trigger, other, fault, until);
+  }
+
+  public FaultStep withEnd(EndCondition condition) {
+    return new FaultStep(id, trigger, duration, fault, Optional.of(condition));
+  }
+}

@@ -21,6 +21,7 @@ record StepForm(
     @Nullable String at,
     @Nullable AfterForm after,
     @JsonProperty("for") @Nullable String stay,
+    @Nullable String until,
     @Nullable String fault,
     @Nullable List<String> nodes,
     @Nullable String latency,
@@ -60,6 +61,7 @@ record StepForm(
         at,
         after,
         HumanDuration.format(step.duration()),
+        step.until().map(EndCondition::toString).orElse(null),
         fault.name(),
         fault.nodes().isEmpty() ? null : fault.nodes(),
         text(links.latency()),
@@ -99,7 +101,11 @@ record StepForm(
     String named = where + " ('" + name + "')";
     try {
       return new FaultStep(
-          name, trigger(), HumanDuration.parse(required(stay, "for", named)), fault(named));
+          name,
+          trigger(),
+          HumanDuration.parse(required(stay, "for", named)),
+          fault(named),
+          Optional.ofNullable(until).map(EndCondition::parse));
     } catch (PlanException e) {
       String message = String.valueOf(e.getMessage());
       throw message.startsWith(where) ? e : new PlanException(named + ": " + message, e.remedy());

@@ -28,6 +28,14 @@ public interface Client {
   }
 
   /**
+   * Returns whether this client also accepts writes while others are in flight. Only writes that
+   * are not part of the history are sent in that way.
+   */
+  default boolean pipelinesWrites() {
+    return false;
+  }
+
+  /**
    * Releases this client's resources. Idempotent; may be called while an operation is in flight.
    */
   CompletionStage<Void> close();

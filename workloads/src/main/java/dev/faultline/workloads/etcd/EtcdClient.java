@@ -112,6 +112,11 @@ public final class EtcdClient implements Client {
   }
 
   @Override
+  public boolean pipelinesWrites() {
+    return true;
+  }
+
+  @Override
   public CompletionStage<Void> close() {
     watches.close();
     return etcd.close();

@@ -6,6 +6,7 @@ import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.system.BlockingProbe;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.workloads.client.ClientFactory;
@@ -97,6 +98,14 @@ public interface ManagedCluster extends Cluster, AutoCloseable {
   /** Runs a task that may block, in an environment from which it can reach the nodes. */
   default <T> CompletionStage<T> carryOut(Callable<T> task) {
     return BlockingProbe.ask(task);
+  }
+
+  /** Performs a maintenance operation on {@code node}, and fails as the operation does. */
+  default CompletionStage<?> maintain(Maintenance operation, FaultedNode node) {
+    return carryOut(() -> {
+      operation.begin(node);
+      return true;
+    });
   }
 
   /**

@@ -117,6 +117,11 @@ public interface SystemUnderTest extends SystemDriver {
     return List.of();
   }
 
+  /** Returns the configurations that hunts choose from; none by default. */
+  default Variants huntVariants() {
+    return Variants.NONE;
+  }
+
   /** Returns how a node addresses its peers. */
   PeerRouting peerRouting();
 

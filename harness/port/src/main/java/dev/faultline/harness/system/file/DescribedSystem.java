@@ -7,6 +7,7 @@ import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
@@ -17,6 +18,7 @@ import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.harness.system.Variants;
 import dev.faultline.harness.system.machine.PeerNames;
 import dev.faultline.harness.system.machine.Program;
 import dev.faultline.workloads.Workload;
@@ -56,6 +58,8 @@ import javax.net.ssl.SSLContext;
  * @param timekeeping how nodes read the time
  * @param members the commands for membership changes; empty if they are not supported
  * @param simulatedAs the simulator to use, if the file specifies one
+ * @param huntVariants the configurations that hunts choose from
+ * @param maintenance the maintenance operations that the file defines
  * @param customFaults the custom faults that the file defines
  * @param setup the steps that prepare running nodes
  * @param where the position of its keys
@@ -80,6 +84,8 @@ record DescribedSystem(
     Timekeeping timekeeping,
     Optional<MemberCommands.Words> members,
     Optional<ProgramKind> simulatedAs,
+    Variants huntVariants,
+    List<Maintenance> maintenance,
     List<FileFault> customFaults,
     List<FileSetup> setup,
     String where)
@@ -151,6 +157,8 @@ record DescribedSystem(
         timekeeping,
         members,
         simulatedAs,
+        huntVariants,
+        maintenance,
         customFaults,
         setup,
         where);
@@ -299,6 +307,7 @@ record DescribedSystem(
   @Override
   public List<FaultProvider> faults() {
     List<FaultProvider> all = new ArrayList<>(customFaults);
+    all.addAll(maintenance);
     all.addAll(driver.faults());
     return all;
   }

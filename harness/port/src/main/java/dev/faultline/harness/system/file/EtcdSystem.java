@@ -5,12 +5,14 @@ import com.google.common.base.Suppliers;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.system.ContainerImage;
+import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.harness.system.Variants;
 import dev.faultline.harness.system.etcd.EtcdServer;
 import dev.faultline.harness.system.machine.Program;
 import java.io.IOException;
@@ -142,6 +144,16 @@ public final class EtcdSystem extends EtcdServer {
   @Override
   public Timekeeping timekeeping() {
     return described.get().timekeeping();
+  }
+
+  @Override
+  public Variants huntVariants() {
+    return described.get().huntVariants();
+  }
+
+  @Override
+  public List<? extends FaultProvider> faults() {
+    return described.get().faults();
   }
 
   @Override

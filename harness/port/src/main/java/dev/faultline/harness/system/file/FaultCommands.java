@@ -25,7 +25,8 @@ public final class FaultCommands {
    * @throws UserError if a value cannot be passed to a shell safely
    */
   public static void validate(FaultProvider fault, String data) {
-    if (!(fault instanceof FileFault described)) {
+    FaultProvider inner = fault instanceof FileMaintenance.OfCommand(FileFault of) ? of : fault;
+    if (!(inner instanceof FileFault described)) {
       return;
     }
     try {

@@ -59,6 +59,8 @@ record RoleReader(
           RoleLayout.CLIENTS,
           FileSetup.KEY,
           OPTIONS,
+          FileVariants.VARIANTS,
+          FileVariants.SNAPSHOT_AFTER,
           "run",
           "name",
           "version",

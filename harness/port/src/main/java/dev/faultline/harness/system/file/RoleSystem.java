@@ -17,6 +17,7 @@ import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.harness.system.Variants;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.Workload;
@@ -110,6 +111,12 @@ record RoleSystem(
   private Stream<FaultProvider> faultsOf(FileRole role) {
     return Stream.concat(
         role.system().faults().stream(), hasClients(role) ? top.faults().stream() : Stream.empty());
+  }
+
+  /** Returns the file's own variants; those of the systems that it includes do not apply. */
+  @Override
+  public Variants huntVariants() {
+    return top.huntVariants();
   }
 
   /** Two roles that include the same system share its faults. */

@@ -162,6 +162,8 @@ final class SystemReader {
         timekeeping(),
         members(driver),
         simulatedAs(),
+        FileVariants.read(keys, options.keySet()),
+        FileMaintenance.all(keys, templates, directory),
         FileFault.all(keys, templates, directory),
         FileSetup.all(keys, templates, directory),
         keys.where());

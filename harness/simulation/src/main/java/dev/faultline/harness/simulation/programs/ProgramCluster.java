@@ -23,10 +23,13 @@ import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.driver.EventLoopHttp;
+import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
@@ -582,6 +585,17 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public <T> CompletionStage<T> carryOut(Callable<T> task) {
     return clientHost.carryOut(task);
+  }
+
+  /** Sends an operation's requests over new connections, which no earlier fault has broken. */
+  @Override
+  public CompletionStage<?> maintain(Maintenance operation, FaultedNode node) {
+    if (!(operation instanceof HttpMaintenance requests)) {
+      return super.maintain(operation, node);
+    }
+    EventLoopHttp http =
+        new EventLoopHttp(new ClientSockets(clientHost.network(), () -> ClientHost.NAME));
+    return requests.perform(node, http::send).whenComplete((unused, failure) -> http.close());
   }
 
   @Override

@@ -1,0 +1,191 @@
+package dev.faultline.harness.system.file;
+
+import com.google.common.base.Throwables;
+import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.Maintenance;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.driver.HttpAnswer;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * A maintenance operation that consists of HTTP requests, sent one after another. A request can use
+ * a value from the previous JSON response through a JSON pointer in braces, as in <code>
+ * {/header/revision}</code>. It needs no threads, so a simulator can run it on its event loop.
+ */
+public final class HttpMaintenance implements Maintenance {
+
+  /** Sends one request. The result fails with a {@link ConnectException} if it was never sent. */
+  public interface Sender {
+    CompletionStage<HttpAnswer> send(
+        String method, URI uri, Map<String, String> headers, String body, Duration timeout);
+  }
+
+  private static final Pattern POINTER = Pattern.compile("\\{(/[^{}\\s]*)}");
+  private static final Duration TIMEOUT = Duration.ofSeconds(8);
+  private static final int MAX_QUOTED_CHARS = 200;
+  private static final JsonMapper JSON = new JsonMapper();
+
+  private final String name;
+  private final String description;
+  private final List<FaultAct.OfRequest> requests;
+
+  /** Whether a request that fails on the target is sent to the other nodes in turn. */
+  private final boolean isForAnyNode;
+
+  HttpMaintenance(
+      String name, String description, List<FaultAct.OfRequest> requests, boolean isForAnyNode) {
+    this.name = name;
+    this.description = description;
+    this.requests = List.copyOf(requests);
+    this.isForAnyNode = isForAnyNode;
+  }
+
+  @Override
+  public String name() {
+    return name;
+  }
+
+  @Override
+  public String description() {
+    return description;
+  }
+
+  @Override
+  public void begin(FaultedNode node) throws Exception {
+    HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    node.tls().ifPresent(builder::sslContext);
+    HttpClient client = builder.build();
+    Sender sender =
+        (method, uri, headers, body, timeout) -> {
+          HttpRequest.Builder request =
+              HttpRequest.newBuilder(uri)
+                  .timeout(timeout)
+                  .method(method, HttpRequest.BodyPublishers.ofString(body));
+          headers.forEach(request::header);
+          return client
+              .sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+              .thenApply(
+                  reply -> new HttpAnswer(reply.statusCode(), reply.headers(), reply.body()));
+        };
+    try {
+      perform(node, sender).toCompletableFuture().get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof Exception cause ? cause : e;
+    } finally {
+      client.shutdownNow();
+    }
+  }
+
+  /** Like {@link #begin}, but does not block. */
+  public CompletionStage<?> perform(FaultedNode node, Sender sender) {
+    List<InetSocketAddress> servers = new ArrayList<>(List.of(node.addresses().client()));
+    if (isForAnyNode) {
+      node.addresses().clients().entrySet().stream()
+          .filter(other -> !other.getKey().equals(node.name()))
+          .filter(other -> node.addresses().peers().containsKey(other.getKey()))
+          .forEach(other -> servers.add(other.getValue()));
+    }
+    CompletionStage<String> response = CompletableFuture.completedFuture("");
+    for (FaultAct.OfRequest request : requests) {
+      response =
+          response.thenCompose(previous -> {
+            String place = expand(request.place(), node, previous);
+            String body = expand(request.body(), node, previous);
+            List<URI> uris = uris(place, node, servers);
+            CompletionStage<String> attempt = send(sender, request.method(), uris.getFirst(), body);
+            for (URI other : uris.subList(1, uris.size())) {
+              attempt =
+                  attempt.exceptionallyCompose(
+                      unused -> send(sender, request.method(), other, body));
+            }
+            return attempt;
+          });
+    }
+    return response;
+  }
+
+  private static List<URI> uris(String place, FaultedNode node, List<InetSocketAddress> servers) {
+    String scheme = node.tls().isPresent() ? "https://" : "http://";
+    return place.startsWith("/")
+        ? servers.stream()
+            .map(each -> URI.create(scheme + NodeAddresses.text(each) + place))
+            .toList()
+        : List.of(URI.create(place));
+  }
+
+  private static CompletionStage<String> send(Sender sender, String method, URI uri, String body) {
+    Map<String, String> headers =
+        body.startsWith("{") || body.startsWith("[")
+            ? Map.of("Content-Type", "application/json")
+            : Map.of();
+    return sender
+        .send(method, uri, headers, body, TIMEOUT)
+        .handle((answer, failure) -> {
+          if (failure != null) {
+            throw Throwables.getCausalChain(failure).stream()
+                    .anyMatch(ConnectException.class::isInstance)
+                ? rejected(uri.getAuthority() + " cannot be reached")
+                : new CompletionException(failure);
+          }
+          int status = answer.statusCode();
+          if (status / 100 == 2) {
+            return answer.body();
+          }
+          String error =
+              "%s %s returned HTTP %d %s"
+                  .formatted(method, uri.getPath(), status, quoted(answer.body()))
+                  .strip();
+          // These statuses report a timeout, after which the operation may still take effect.
+          throw status == 503 || status == 504
+              ? new CompletionException(new IOException(error))
+              : rejected(error);
+        });
+  }
+
+  private static String expand(Template template, FaultedNode node, String previous) {
+    return POINTER
+        .matcher(template.fillIn(node.addresses(), SystemOptions.STANDARD))
+        .replaceAll(pointer -> Matcher.quoteReplacement(valueAt(pointer.group(1), previous)));
+  }
+
+  private static String valueAt(String pointer, String response) {
+    try {
+      JsonNode value = JSON.readTree(response).at(pointer);
+      if (!value.isMissingNode()) {
+        return value.isString() ? value.asString() : value.toString();
+      }
+    } catch (JacksonException unused) {
+      // A response that is not JSON lacks the value too.
+    }
+    throw rejected("the previous response has no value at " + pointer + ": " + quoted(response));
+  }
+
+  private static CompletionException rejected(String reason) {
+    return new CompletionException(new RejectedException(reason));
+  }
+
+  private static String quoted(String body) {
+    String line = body.strip().replaceAll("\\s+", " ");
+    return line.length() > MAX_QUOTED_CHARS ? line.substring(0, MAX_QUOTED_CHARS) + "…" : line;
+  }
+}

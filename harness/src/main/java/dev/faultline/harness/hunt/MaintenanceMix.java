@@ -1,0 +1,32 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.scenario.FaultSettings;
+import java.util.List;
+import java.util.random.RandomGenerator;
+
+/**
+ * Adds one or two of a system's maintenance operations to some runs. They are most likely in runs
+ * with crashes or snapshots, since the plan then makes those coincide with them.
+ */
+record MaintenanceMix(List<String> operations) implements Strategy {
+
+  private static final double WITH_CRASHES = 0.6;
+  private static final double OTHERWISE = 0.2;
+
+  @Override
+  public void apply(RunDraft run) {
+    RandomGenerator random = run.random("maintenance");
+    List<String> faults = List.of(run.get(FaultSettings.FAULTS).orElse("").split(",", -1));
+    boolean mayCoincide =
+        run.hasOneNode()
+            || faults.contains("kill")
+            || faults.contains(SearchSpace.POWER_CUT)
+            || run.get(FaultSettings.UNTIL).isPresent();
+    if (random.nextDouble() < (mayCoincide ? WITH_CRASHES : OTHERWISE)) {
+      random
+          .ints(2, 0, operations.size())
+          .distinct()
+          .forEach(index -> run.addFault(operations.get(index)));
+    }
+  }
+}

@@ -1,0 +1,191 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.Variants;
+import dev.faultline.harness.system.Variants.Setting;
+import dev.faultline.harness.system.Variants.SnapshotRule;
+import dev.faultline.nemeses.NearestName;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Chooses a value for each of the {@linkplain Variants variants} that a system declares and this
+ * version of its program accepts.
+ *
+ * @param settings the usable settings, each with the one name that the program accepts
+ * @param snapshotRule the first usable rule, if there is any
+ */
+record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRule)
+    implements Strategy {
+
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(30);
+
+  /**
+   * Returns the variants of the system of {@code scenario}, without the arguments that it sets.
+   *
+   * @throws UserError if a variant is not a valid run option
+   */
+  static SystemVariants of(Scenario scenario) {
+    return RunSetup.ask(
+        scenario,
+        system -> {
+          Map<String, Boolean> probed = new HashMap<>();
+          return of(
+              system.huntVariants(),
+              scenario.cluster().options().arguments(),
+              flag -> probed.computeIfAbsent(flag, unused -> accepts(system, scenario, flag)));
+        });
+  }
+
+  /**
+   * Returns the usable variants among {@code declared}.
+   *
+   * @param given the arguments that the user has given
+   * @param isAccepted tests whether the program accepts an argument of the form {@code name=value}
+   */
+  static SystemVariants of(Variants declared, List<String> given, Predicate<String> isAccepted) {
+    List<String> givenNames = given.stream().map(SystemVariants::name).toList();
+    List<Setting> settings = new ArrayList<>();
+    for (Setting setting : declared.settings()) {
+      if (!setting.isArgument()) {
+        validate(setting);
+        settings.add(setting);
+      } else if (setting.names().stream().noneMatch(givenNames::contains)) {
+        setting.names().stream()
+            .filter(name ->
+                values(setting).limit(1).anyMatch(value -> isAccepted.test(name + "=" + value)))
+            .findFirst()
+            .ifPresent(name ->
+                settings.add(new Setting(List.of(name), setting.values(), true, setting.where())));
+      }
+    }
+    return new SystemVariants(
+        settings,
+        declared.snapshotRules().stream()
+            .filter(rule -> rule.arguments().stream().allMatch(isAccepted))
+            .findFirst());
+  }
+
+  private static Stream<String> values(Setting setting) {
+    return setting.values().stream().filter(value -> !value.equals(Variants.DEFAULT));
+  }
+
+  /** Returns the part of an argument before its value. */
+  static String name(String argument) {
+    return argument.split("=", 2)[0];
+  }
+
+  private static ScenarioKey<?> key(Setting setting) {
+    String name = setting.names().getFirst();
+    return Scenario.key(name)
+        .orElseThrow(() ->
+            new UserError(
+                setting.where(),
+                "the variant '%s' is neither one of the file's options nor a run option%s; a flag of the program starts with a dash"
+                    .formatted(
+                        name,
+                        NearestName.hint(
+                            name, Scenario.keys().stream().map(ScenarioKey::word).toList()))));
+  }
+
+  private static void validate(Setting setting) {
+    ScenarioKey<?> key = key(setting);
+    for (String value : values(setting).toList()) {
+      try {
+        var unused = Scenario.resolve(GivenOptions.NONE.with(key, value));
+      } catch (UserError e) {
+        throw new UserError(setting.where(), e.what());
+      }
+    }
+  }
+
+  /** Runs the program with {@code argument} and the system's probe, if that is a flag. */
+  private static boolean accepts(SystemUnderTest system, Scenario scenario, String argument) {
+    List<String> probe = system.huntVariants().probe();
+    if (probe.isEmpty() || !argument.startsWith("-")) {
+      return true;
+    }
+    try {
+      List<String> command = new ArrayList<>();
+      command.add(
+          system
+              .process(FirstStart.nowhere(system, List.of("n1")), scenario.cluster().options())
+              .words()
+              .getFirst());
+      command.add(argument);
+      command.addAll(probe);
+      return new ExternalCommand(command, PROBE_TIMEOUT).run().exitCode() == 0;
+    } catch (EnvironmentException unused) {
+      return false; // The program is missing, which preparing the first run reports.
+    } catch (IOException e) {
+      throw new UserError(
+          "variant-probe", "the probe for " + argument + " failed: " + e.getMessage());
+    }
+  }
+
+  /** Returns the run options that are variants. */
+  List<ScenarioKey<?>> keys() {
+    return settings.stream()
+        .filter(setting -> !setting.isArgument())
+        .<ScenarioKey<?>>map(SystemVariants::key)
+        .toList();
+  }
+
+  /** Returns the variants that {@code other} has too. */
+  SystemVariants inCommonWith(SystemVariants other) {
+    return new SystemVariants(
+        settings.stream()
+            .filter(
+                own -> other.settings.stream().anyMatch(each -> each.names().equals(own.names())))
+            .toList(),
+        snapshotRule.filter(unused -> snapshotRule.equals(other.snapshotRule)));
+  }
+
+  @Override
+  public void apply(RunDraft run) {
+    for (Setting setting : settings) {
+      String name = setting.names().getFirst();
+      String value = RunDraft.one(setting.values(), run.random("variant " + name));
+      if (value.equals(Variants.DEFAULT)) {
+        continue;
+      }
+      if (setting.isArgument()) {
+        run.addArgument(name + "=" + value);
+      } else {
+        run.pin(key(setting), value);
+      }
+    }
+  }
+
+  /** Returns the variants among a run's generated options, each as {@code name=value}. */
+  List<String> in(Map<ScenarioKey<?>, String> options, List<String> arguments) {
+    List<String> names =
+        Stream.concat(
+                settings.stream().map(setting -> setting.names().getFirst()),
+                snapshotRule.stream()
+                    .flatMap(rule -> rule.arguments().stream())
+                    .map(SystemVariants::name))
+            .toList();
+    return Stream.concat(
+            keys().stream()
+                .filter(options::containsKey)
+                .map(key -> key.word() + "=" + options.get(key)),
+            arguments.stream().filter(argument -> names.contains(name(argument))))
+        .toList();
+  }
+}

@@ -1,0 +1,116 @@
+package dev.faultline.harness.hunt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.system.Variants.SnapshotRule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SystemVariantsTest {
+
+  @TempDir Path directory;
+
+  private GivenOptions system(String keys) throws IOException {
+    Path file =
+        Files.writeString(directory.resolve("store.yaml"), "name: store\npeers: java\n" + keys);
+    return GivenOptions.NONE.with(ClusterSettings.SYSTEM, file.toString());
+  }
+
+  private GivenOptions javaSystem(String keys) throws IOException {
+    return system(
+        "program: '{java}'\narguments: [Store]\napi: http\nhttp: {read: 'GET /{key}', write: 'PUT /{key} {value}'}\n"
+            + keys);
+  }
+
+  private static List<Map<ScenarioKey<?>, String>> runs(GivenOptions given) {
+    ScenarioGenerator generator = ScenarioGenerator.of(given);
+    return IntStream.range(0, 60)
+        .<Map<ScenarioKey<?>, String>>mapToObj(seed -> generator.draw(new Seed(seed)))
+        .toList();
+  }
+
+  @Test
+  void flagsThatTheProgramRejectsAreLeftOut() throws IOException {
+    Path program =
+        Files.writeString(
+            directory.resolve("store.sh"),
+            "#!/bin/sh\ncase \"$*\" in --new*) exit 2;; *--version) exit 0;; esac\nexit 1\n");
+    assertThat(program.toFile().setExecutable(true)).isTrue();
+    GivenOptions given =
+        system(
+            """
+            program: ./store.sh
+            variants: {--new-a | --old-a: [1], --new-b: [2], --c: [default, 3]}
+            variant-probe: [--version]
+            snapshot-after:
+              - {writes: 10, arguments: [--c=1, --new-b=1]}
+              - {writes: 5000, arguments: [--c=1]}
+            """);
+    SystemVariants usable = SystemVariants.of(Scenario.resolve(given));
+    assertThat(usable.settings())
+        .flatExtracting(setting -> setting.names())
+        .containsExactly("--old-a", "--c");
+    assertThat(usable.snapshotRule()).contains(new SnapshotRule(5000, List.of("--c=1")));
+  }
+
+  @Test
+  void runsGetEveryValueAndKeepTheArgumentsOfTheUser() throws IOException {
+    GivenOptions given =
+        javaSystem(
+                """
+                options: {sync: always}
+                run: {nodes: 1}
+                variants: {sync: [default, never], --batch: [1, 2], nodes: [1, 7]}
+                """)
+            .with(ClusterSettings.ARGUMENTS, "--batch 9");
+    assertThat(runs(given))
+        .extracting(
+            run -> run.get(ClusterSettings.NODES) + " " + run.get(ClusterSettings.ARGUMENTS))
+        .containsOnly("1 null", "7 null", "1 sync=never --batch 9", "7 sync=never --batch 9");
+  }
+
+  @Test
+  void someRunsMakeANodeNeedASnapshotAndSomeHaveMaintenance() throws IOException {
+    List<Map<ScenarioKey<?>, String>> runs =
+        runs(
+            javaSystem(
+                """
+                variants: {--count: [1000]}
+                snapshot-after: {writes: 50, arguments: [--count=10]}
+                maintenance: {vacuum: POST /vacuum, backup: ./backup.sh}
+                """));
+    assertThat(runs)
+        .extracting(run -> run.get(FaultSettings.UNTIL) + " " + run.get(ClusterSettings.ARGUMENTS))
+        .containsOnly("null --count=1000", "50 writes --count=10");
+    assertThat(runs)
+        .extracting(run -> run.get(FaultSettings.FAULTS))
+        .contains("kill", "kill,vacuum")
+        .as("a command cannot reach simulated nodes")
+        .noneMatch(faults -> faults.contains("backup"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node: [3], did you mean", "nodes: [30], 30"})
+  void aWrongRunOptionIsReportedWithItsPosition(String variant, String message) {
+    assertThatThrownBy(() -> runs(javaSystem("variants: {" + variant + "}")))
+        .isInstanceOf(UserError.class)
+        .hasMessageContaining("store.yaml:7:")
+        .hasMessageContaining(message);
+  }
+}

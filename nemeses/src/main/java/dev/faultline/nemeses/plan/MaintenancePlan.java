@@ -1,0 +1,176 @@
+package dev.faultline.nemeses.plan;
+
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultGenerator;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.DiskShape;
+import dev.faultline.nemeses.fault.Variant.Target;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * Adds maintenance operations, such as a defragmentation, to a plan of faults.
+ *
+ * <p>Operations run at random times. Their bugs mostly need a second event at the same moment, so
+ * two coincidences are arranged. If the plan may crash nodes, half of the operations are followed
+ * by a crash of their node within {@value #MAX_CRASH_DELAY_MILLIS} ms. And operations also run on a
+ * node just after a fault has ended there, while it catches up.
+ */
+public final class MaintenancePlan {
+
+  /** How long a step waits for its operation to finish. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  private static final long MIN_GAP_MILLIS = 250;
+  private static final int MAX_CRASH_DELAY_MILLIS = 250;
+  private static final Duration DOWNTIME = Duration.ofMillis(200);
+
+  /** The number of operations in a row on a node that is far behind, and their longest gap. */
+  private static final int CATCH_UP_OPERATIONS = 8;
+
+  private static final int MAX_CATCH_UP_GAP_MILLIS = 80;
+
+  /** One in this many faults of a fixed duration is followed by an operation. */
+  private static final int FOLLOWED_ONE_IN = 4;
+
+  private static final int QUIET_TIME_TRIES = 20;
+
+  private final RandomGenerator random;
+  private final PlanGenerator.Settings settings;
+  private final List<FaultSpec> operations;
+  private final List<FaultStep> faults;
+  private final FaultGenerator generator;
+  private final List<FaultStep> added = new ArrayList<>();
+
+  private MaintenancePlan(
+      FaultPlan plan,
+      List<FaultSpec> operations,
+      PlanGenerator.Settings settings,
+      RandomGenerator random) {
+    this.random = random;
+    this.settings = settings;
+    this.operations = operations;
+    this.faults = plan.steps();
+    this.generator = new FaultGenerator(random, settings.nodes(), settings.supported());
+  }
+
+  /**
+   * Returns {@code plan} with each of {@code operations} at least once. The same random numbers
+   * give the same steps.
+   *
+   * @param settings the settings from which {@code plan} was generated
+   * @throws dev.faultline.nemeses.PlanException if the cluster does not support an operation
+   */
+  public static FaultPlan addTo(
+      FaultPlan plan,
+      List<FaultSpec> operations,
+      PlanGenerator.Settings settings,
+      RandomGenerator random) {
+    if (operations.isEmpty()) {
+      return plan;
+    }
+    MaintenancePlan maintenance = new MaintenancePlan(plan, operations, settings, random);
+    maintenance.addAtRandomTimes();
+    plan.steps().forEach(maintenance::addAfter);
+    List<FaultStep> steps = new ArrayList<>(plan.steps());
+    steps.addAll(maintenance.added);
+    return new FaultPlan(steps);
+  }
+
+  /**
+   * Adds two operations per {@code every}. The first of each kind runs undisturbed if there is
+   * room, because a run in which an operation never succeeded proves nothing about it.
+   */
+  private void addAtRandomTimes() {
+    long gapMillis = Math.max(MIN_GAP_MILLIS, settings.every().toMillis() / 2);
+    long count = Math.max(operations.size(), settings.total().toMillis() * 3 / 4 / gapMillis);
+    for (int i = 0; i < count; i++) {
+      boolean isFirst = i < operations.size();
+      Duration time = isFirst ? quietTime() : anyTime();
+      Fault operation = draw(operations.get(i % operations.size()));
+      add(new Trigger.At(time), TIMEOUT, operation);
+      if (!isFirst && !operation.nodes().isEmpty() && random.nextBoolean()) {
+        Duration delay =
+            Duration.ofMillis((long) Math.pow(MAX_CRASH_DELAY_MILLIS, random.nextDouble()));
+        crash(operation.nodes())
+            .ifPresent(crash -> add(new Trigger.At(time.plus(delay)), DOWNTIME, crash));
+      }
+    }
+  }
+
+  private void addAfter(FaultStep fault) {
+    List<String> nodes = fault.fault().nodes();
+    boolean isFarBehind = fault.until().filter(EndCondition.Writes.class::isInstance).isPresent();
+    if (nodes.size() != 1 || !(isFarBehind || random.nextInt(FOLLOWED_ONE_IN) == 0)) {
+      return;
+    }
+    FaultSpec spec = operations.get(random.nextInt(operations.size()));
+    if (!spec.equals(new FaultSpec(spec.kind(), Optional.empty()))) {
+      return; // The user has chosen the operation's node.
+    }
+    String previous = fault.id();
+    for (int i = isFarBehind ? CATCH_UP_OPERATIONS : 1; i > 0; i--) {
+      Duration gap = Duration.ofMillis(random.nextInt(MAX_CATCH_UP_GAP_MILLIS));
+      previous =
+          add(
+              new Trigger.After(new Trigger.FaultStopped(previous), gap),
+              TIMEOUT,
+              new Fault(spec.kind(), Target.ONE, nodes));
+    }
+  }
+
+  /** Prefers a named node to the leader, which takes time to look up. */
+  private Fault draw(FaultSpec spec) {
+    boolean isOpen = spec.equals(new FaultSpec(spec.kind(), Optional.empty()));
+    return generator.draw(isOpen ? new FaultSpec(spec.kind(), Target.ONE) : spec);
+  }
+
+  /** Returns a kill or a power cut of {@code nodes}, if the user asked for either. */
+  private Optional<Fault> crash(List<String> nodes) {
+    List<Fault> crashes =
+        List.of(
+                new Fault(StandardFault.KILL, Target.ONE, nodes),
+                new Fault(StandardFault.DISK, DiskShape.LOST_WRITES, nodes))
+            .stream()
+            .filter(crash -> settings.supported().includes(crash.spec()))
+            .filter(crash ->
+                settings.kinds().contains(crash.spec())
+                    || settings.kinds().contains(new FaultSpec(crash.kind(), Optional.empty())))
+            .toList();
+    return crashes.isEmpty()
+        ? Optional.empty()
+        : Optional.of(crashes.get(random.nextInt(crashes.size())));
+  }
+
+  /** Returns a time that is neither in the first nor in the last eighth of the main phase. */
+  private Duration anyTime() {
+    long totalMillis = settings.total().toMillis();
+    return Duration.ofMillis(totalMillis / 8 + random.nextLong(1 + totalMillis * 3 / 4));
+  }
+
+  private Duration quietTime() {
+    Duration time = anyTime();
+    for (int i = 1; i < QUIET_TIME_TRIES && isDisturbed(time); i++) {
+      time = anyTime();
+    }
+    return time;
+  }
+
+  private boolean isDisturbed(Duration time) {
+    return faults.stream()
+        .anyMatch(step ->
+            step.trigger() instanceof Trigger.At(Duration start)
+                && start.compareTo(time) <= 0
+                && time.compareTo(start.plus(step.duration()).plus(DOWNTIME)) <= 0);
+  }
+
+  private String add(Trigger trigger, Duration duration, Fault fault) {
+    String id = "m" + (added.size() + 1);
+    added.add(new FaultStep(id, trigger, duration, fault));
+    return id;
+  }
+}
