@@ -35,7 +35,9 @@ public enum Capability {
   LEADER("report which node is the leader"),
   UPGRADE("restart nodes on another version"),
   CORRUPT("flip bits in data files"),
-  REWRITE_FILES("truncate or replace data files");
+  REWRITE_FILES("truncate or replace data files"),
+  /** Seeing the requests and replies on each connection between nodes; see {@link CallInjector}. */
+  CALLS("intercept single calls between nodes");
 
   private final String words;
 

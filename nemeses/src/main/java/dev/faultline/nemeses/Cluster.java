@@ -233,6 +233,14 @@ public interface Cluster {
     return cannot("damage the data of " + node);
   }
 
+  /**
+   * Returns the injector of call faults; empty unless the cluster declares {@link
+   * Capability#CALLS}.
+   */
+  default Optional<CallInjector> calls() {
+    return Optional.empty();
+  }
+
   private static <T> CompletionStage<T> cannot(String act) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("this cluster cannot " + act));

@@ -1,5 +1,6 @@
 package dev.faultline.results;
 
+import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ScreenText;
@@ -35,6 +36,8 @@ public final class FaultDescription {
           case "bandwidth" -> "bandwidth limit";
           case "slice" -> "fragmented link";
           case "clock" -> "clock fault";
+          case "failed-call" -> "failed call";
+          case "slow-call" -> "slow call";
           case "member" -> "membership change";
           case "disk" -> "disk fault";
           case "upgrade" -> "version change";
@@ -42,7 +45,11 @@ public final class FaultDescription {
           // A custom fault may be named by its fully qualified class name.
           default -> kind.substring(kind.lastIndexOf('.') + 1);
         };
-    return NumberText.count(number, noun);
+    return switch (kind) {
+      case "lost-reply" -> Counted.of(number, "lost reply", "lost replies");
+      case "call-crash" -> Counted.of(number, "crash between calls", "crashes between calls");
+      default -> NumberText.count(number, noun);
+    };
   }
 
   /** Describes a fault and its start time: {@code n1 paused from 54.2 s}. */
@@ -62,6 +69,11 @@ public final class FaultDescription {
     }
     String others = ScreenText.listed(otherEnd(fault));
     String links = others.isEmpty() ? nodes : nodes + " with " + others;
+    if (isCallFault(fault)) {
+      return fault.effect() == FaultWindow.Effect.EFFECTIVE
+          ? fault.detail().split(": ", 2)[1]
+          : fault.fault() + " at " + nodes + ", which hit no call";
+    }
     return switch (fault.fault()) {
       case "kill" -> nodes + " killed";
       case "pause" -> nodes + " paused";
@@ -81,6 +93,15 @@ public final class FaultDescription {
               ? fault.fault() + " at " + nodes
               : describeUnknown(fault);
     };
+  }
+
+  /**
+   * Returns whether {@code fault} is aimed at a single call. Once it has hit one, its detail
+   * describes that.
+   */
+  private static boolean isCallFault(FaultWindow fault) {
+    return List.of("lost-reply", "failed-call", "slow-call", "call-crash").contains(fault.fault())
+        && fault.detail().contains(": ");
   }
 
   /** Describes the end of a fault: {@code n1 restarted}, {@code n1 resumed}. */
@@ -108,7 +129,12 @@ public final class FaultDescription {
 
   /** Returns whether the fault keeps its targets down, and then starts them again. */
   public static boolean restarts(FaultWindow fault) {
-    return !fault.targets().isEmpty() && (fault.fault().equals("kill") || !change(fault).isEmpty());
+    boolean hasCrashed =
+        isCallFault(fault)
+            && fault.fault().equals("call-crash")
+            && fault.effect() == FaultWindow.Effect.EFFECTIVE;
+    return !fault.targets().isEmpty()
+        && (fault.fault().equals("kill") || hasCrashed || !change(fault).isEmpty());
   }
 
   /**

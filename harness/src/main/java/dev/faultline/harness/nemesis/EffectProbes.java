@@ -116,6 +116,7 @@ final class EffectProbes {
       case Symptom.Condition(NodeCondition condition) ->
           ofTargets(
               probes, node -> visibility.is(node, condition), node -> condition(node, condition));
+      case Symptom.CallHit unused -> {}
       case Symptom.ClockSkew unused -> ofTargets(probes, visibility::showsClock, this::clock);
       case Symptom.DiskFault(DiskState disk) ->
           ofTargets(probes, visibility::showsDisk, node -> disk(node, disk));

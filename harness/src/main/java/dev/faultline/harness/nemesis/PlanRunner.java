@@ -4,12 +4,14 @@ import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.loop.TimedCall.Answer;
+import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.ActiveFaults;
+import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -150,9 +152,7 @@ public final class PlanRunner {
   public CompletionStage<List<FaultRecord>> begin() {
     restarts.begin();
     for (FaultStep step : plan.steps()) {
-      runs.put(
-          step.id(),
-          Restarts.handles(step.fault()) ? restarts.create(step) : new StepRun(step, this));
+      runs.put(step.id(), Restarts.handles(step.fault()) ? restarts.create(step) : create(step));
       switch (step.trigger()) {
         case Trigger.At(Duration since) -> strikeAfter(step, since);
         case Trigger.After unused -> awaitingTrigger.add(step);
@@ -173,7 +173,7 @@ public final class PlanRunner {
    *     has elapsed
    */
   public CompletionStage<FaultRecord> strike(FaultStep step, Duration patience) {
-    StepRun run = new StepRun(step, this);
+    Step run = create(step);
     runs.put(step.id(), run);
     run.strike();
     CompletableFuture<FaultRecord> known = new CompletableFuture<>();
@@ -181,7 +181,13 @@ public final class PlanRunner {
     return known.minimalCompletionStage();
   }
 
-  private void awaitEffect(StepRun run, long deadlineNanos, CompletableFuture<FaultRecord> known) {
+  private Step create(FaultStep step) {
+    return step.fault().symptom() instanceof Fault.Symptom.CallHit(CallFault call)
+        ? new CallFaultRun(step, call, this)
+        : new StepRun(step, this);
+  }
+
+  private void awaitEffect(Step run, long deadlineNanos, CompletableFuture<FaultRecord> known) {
     boolean seen = run.record().effect() == Effect.EFFECTIVE;
     if (seen || run.ended() || loop.nowNanos() >= deadlineNanos) {
       known.complete(run.record());

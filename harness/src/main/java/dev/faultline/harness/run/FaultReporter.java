@@ -194,7 +194,14 @@ final class FaultReporter implements FaultLog {
         + (degree.isEmpty() ? "" : " (" + degree + ")");
   }
 
+  private static boolean hitCall(FaultRecord fault) {
+    return fault.fault().kind().isCallFault() && fault.effect() == Effect.EFFECTIVE;
+  }
+
   private static String outcome(FaultRecord fault) {
+    if (hitCall(fault)) {
+      return "fault ended: " + fault.detail();
+    }
     if (fault.effect() == Effect.EFFECTIVE && Restarts.handles(fault.fault())) {
       return "node restarted: " + words(fault); // Its change stays.
     }
@@ -209,7 +216,7 @@ final class FaultReporter implements FaultLog {
 
   /** Returns the part of a fault's detail that names the other end of its links, if it has one. */
   private String otherEnd(FaultRecord fault) {
-    if (fault.fault().target().isEmpty()) {
+    if (fault.fault().target().isEmpty() || hitCall(fault)) {
       return "";
     }
     FaultScope scope = FaultScope.of(fault.fault().spec(), roles);
@@ -222,7 +229,7 @@ final class FaultReporter implements FaultLog {
   }
 
   private String detail(FaultRecord fault) {
-    String degree = fault.fault().degree();
+    String degree = hitCall(fault) ? fault.detail() : fault.fault().degree();
     return (fault.fault().variant().word() + " " + String.join(", ", fault.targets())).strip()
         + otherEnd(fault)
         + (degree.isEmpty() ? "" : ": " + degree);

@@ -53,6 +53,7 @@ final class HaltedNodes {
     boolean halts = kind == StandardFault.KILL || kind == StandardFault.PAUSE;
     boolean restarts =
         kind == StandardFault.MEMBER
+            || kind == StandardFault.CALL_CRASH
             || kind == StandardFault.UPGRADE
             || kind == StandardFault.CORRUPT
             || kind instanceof CustomFault;

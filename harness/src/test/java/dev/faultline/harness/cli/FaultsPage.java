@@ -84,7 +84,8 @@ final class FaultsPage {
         List.of("faultline run --faults partition,kill:leader --every 5s --fault-duration 2s"));
     page.text(
         """
-        [Upgrades](../how-to/upgrades.md) and [corruption](../how-to/corruption.md) have their own pages.
+        [Upgrades](../how-to/upgrades.md), [corruption](../how-to/corruption.md) and
+        [faults of single calls](../how-to/call-faults.md) have their own pages.
         You can also define [custom faults](../how-to/custom-faults.md). In simulation,
         [simulator faults](simulator-faults.md) occur in addition to these.
         """);

@@ -1,6 +1,7 @@
 package dev.faultline.harness.nemesis;
 
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
@@ -44,6 +45,7 @@ final class FakeCluster implements Cluster {
   final Set<String> unplugged = new HashSet<>();
   final Map<String, ClockState> clocks = new HashMap<>();
   final Map<String, DiskState> disks = new HashMap<>();
+  final CallInjector calls = new CallInjector();
   private int probes;
 
   /** Whether the answer to a probe comes back on the link in the other direction. */
@@ -81,6 +83,11 @@ final class FakeCluster implements Cluster {
 
   NodeCondition conditionNow(String node) {
     return conditions.getOrDefault(node, NodeCondition.DOWN);
+  }
+
+  @Override
+  public Optional<CallInjector> calls() {
+    return Optional.of(calls);
   }
 
   @Override

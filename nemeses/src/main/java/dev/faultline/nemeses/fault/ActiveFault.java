@@ -59,6 +59,10 @@ public record ActiveFault(
           StandardFault.RESET,
           StandardFault.BANDWIDTH,
           StandardFault.SLICE,
+          StandardFault.LOST_REPLY,
+          StandardFault.FAILED_CALL,
+          StandardFault.SLOW_CALL,
+          StandardFault.CALL_CRASH,
           StandardFault.DISCONNECT,
           StandardFault.CLOCK ->
           NodeCondition.RUNNING;

@@ -1,5 +1,6 @@
 package dev.faultline.nemeses.fault;
 
+import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Link;
@@ -28,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *     the fsync delay
  * @param target the role, node or link within which the variant applies; empty for the whole
  *     cluster
+ * @param exchange the number of the call that a {@linkplain FaultKind#isCallFault call fault} hits
+ *     on a connection; 0 for other faults
  */
 public record Fault(
     FaultKind kind,
@@ -35,7 +38,8 @@ public record Fault(
     List<String> nodes,
     LinkState state,
     ClockState clock,
-    String target) {
+    String target,
+    int exchange) {
 
   /**
    * Creates a fault and validates its parameters.
@@ -47,6 +51,18 @@ public record Fault(
     state = FaultChecks.checked(kind, variant, state);
     clock =
         variant instanceof ClockShape shape ? FaultChecks.checked(shape, clock) : ClockState.RIGHT;
+    exchange = FaultChecks.checkedExchange(kind, exchange);
+  }
+
+  /** Creates a fault that is not a call fault. */
+  public Fault(
+      FaultKind kind,
+      Variant variant,
+      List<String> nodes,
+      LinkState state,
+      ClockState clock,
+      String target) {
+    this(kind, variant, nodes, state, clock, target, 0);
   }
 
   /** Creates a fault that applies to the whole cluster. */
@@ -85,10 +101,15 @@ public record Fault(
   }
 
   /**
-   * Returns a short description of the severity of a clock fault or a slow disk; empty for other
-   * faults.
+   * Returns a short description of the severity of a clock fault, a slow disk or a call fault;
+   * empty for other faults.
    */
   public String degree() {
+    if (kind.isCallFault()) {
+      return "call "
+          + exchange
+          + (state.latency().isZero() ? "" : ", by " + words(state.latency()));
+    }
     if (variant == DiskShape.SLOW) {
       return "each sync takes " + words(state.latency());
     }
@@ -121,6 +142,10 @@ public record Fault(
       case StandardFault.DISCONNECT -> new Symptom.Absence();
       case StandardFault.MEMBER -> new Symptom.Condition(NodeCondition.ABSENT);
       case CustomFault custom -> new Symptom.Own(custom);
+      case StandardFault.LOST_REPLY -> call(CallFault.Effect.LOSE_REPLY);
+      case StandardFault.FAILED_CALL -> call(CallFault.Effect.FAIL);
+      case StandardFault.SLOW_CALL -> call(CallFault.Effect.DELAY);
+      case StandardFault.CALL_CRASH -> call(CallFault.Effect.CRASH);
       case StandardFault.CLOCK -> new Symptom.ClockSkew(clock);
       case StandardFault.DISK -> new Symptom.DiskFault(disk());
       case StandardFault.SLOW -> {
@@ -142,6 +167,10 @@ public record Fault(
             (pieces + 2) * state.pieceBytes(), state.pieceDelay().multipliedBy(pieces / 2));
       }
     };
+  }
+
+  private Symptom call(CallFault.Effect effect) {
+    return new Symptom.CallHit(new CallFault(effect, exchange, state.latency()));
   }
 
   /**
@@ -167,6 +196,9 @@ public record Fault(
     if (variant instanceof PartitionShape shape) {
       return shape.state();
     }
+    if (kind.isCallFault()) {
+      return LinkState.HEALTHY; // All other calls pass.
+    }
     return kind == StandardFault.PARTITION ? LinkState.CUT : state;
   }
 
@@ -178,6 +210,9 @@ public record Fault(
     }
     if (kind == StandardFault.PARTITION) {
       return scope.boundaryOf(targets);
+    }
+    if (kind == StandardFault.CALL_CRASH) { // Only a target may be killed.
+      return scope.linksOf(targets).stream().filter(link -> targets.contains(link.from())).toList();
     }
     return kind.isNetworkFault() ? scope.linksOf(targets) : List.of();
   }
@@ -226,6 +261,9 @@ public record Fault(
 
     /** A write to the disk of every target shows this state. */
     record DiskFault(DiskState disk) implements Symptom {}
+
+    /** The cluster reports that {@code fault} has hit a call. No probe is needed. */
+    record CallHit(CallFault fault) implements Symptom {}
 
     /** The custom fault's probe confirms it on every target. */
     record Own(CustomFault fault) implements Symptom {}

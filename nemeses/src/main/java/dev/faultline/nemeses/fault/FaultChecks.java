@@ -19,6 +19,8 @@ final class FaultChecks {
   private static final double MAX_CLOCK_RATE = 10;
   private static final Duration MAX_CLOCK_OFFSET = Duration.ofDays(3650);
 
+  private static final int MAX_EXCHANGE = 1_000_000;
+
   private FaultChecks() {}
 
   /** Validates and returns the properties of {@code state} that apply to the fault's kind. */
@@ -67,7 +69,14 @@ final class FaultChecks {
         positive("latency", state.latency());
         yield LinkState.slow(state.latency(), Duration.ZERO);
       }
+      case StandardFault.SLOW_CALL -> {
+        positive("latency", state.latency());
+        yield LinkState.slow(state.latency(), Duration.ZERO);
+      }
       case StandardFault.PARTITION,
+          StandardFault.LOST_REPLY,
+          StandardFault.FAILED_CALL,
+          StandardFault.CALL_CRASH,
           StandardFault.KILL,
           StandardFault.PAUSE,
           StandardFault.DISCONNECT,
@@ -100,6 +109,14 @@ final class FaultChecks {
       positive("period", clock.period());
     }
     return shape.of(clock);
+  }
+
+  static int checkedExchange(FaultKind kind, int exchange) {
+    if (!kind.isCallFault()) {
+      return 0;
+    }
+    within("exchange", exchange, 1, MAX_EXCHANGE);
+    return exchange;
   }
 
   private static void within(String what, long number, long min, long max) {

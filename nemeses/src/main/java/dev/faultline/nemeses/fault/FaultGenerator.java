@@ -24,6 +24,9 @@ public final class FaultGenerator {
    */
   private static final List<Integer> PERIODS_MILLIS = List.of(13, 70, 130, 310, 710);
 
+  /** The calls that a call fault hits. Most transactions take only a few. */
+  private static final List<Integer> EXCHANGES = List.of(1, 1, 2, 2, 3, 3, 4, 4, 5, 6, 7, 8);
+
   private final RandomGenerator random;
   private final List<String> nodes;
   private final SupportedFaults supported;
@@ -77,7 +80,8 @@ public final class FaultGenerator {
     for (int i = 0; i < count; i++) {
       drawn.add(pool.remove(random.nextInt(pool.size())));
     }
-    Fault fault = new Fault(kind, variant, drawn, state, clock, target);
+    int exchange = kind.isCallFault() ? pick(EXCHANGES) : 0;
+    Fault fault = new Fault(kind, variant, drawn, state, clock, target, exchange);
     fault.check(among);
     return fault;
   }
@@ -115,7 +119,13 @@ public final class FaultGenerator {
       // From the latency of a busy disk to that of a failing one.
       case StandardFault.DISK ->
           LinkState.slow(Duration.ofMillis(20L << random.nextInt(7)), Duration.ZERO);
+      // Long enough to exceed the timeouts and leases that applications commonly use.
+      case StandardFault.SLOW_CALL ->
+          LinkState.slow(Duration.ofMillis(200L << random.nextInt(6)), Duration.ZERO);
       case StandardFault.PARTITION,
+          StandardFault.LOST_REPLY,
+          StandardFault.FAILED_CALL,
+          StandardFault.CALL_CRASH,
           StandardFault.KILL,
           StandardFault.PAUSE,
           StandardFault.DISCONNECT,

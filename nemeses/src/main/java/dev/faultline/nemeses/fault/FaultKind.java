@@ -32,6 +32,14 @@ public sealed interface FaultKind permits StandardFault, CustomFault {
   /** Returns the minimum cluster size for which a variant of this kind is meaningful. */
   int minNodes(Variant variant);
 
+  /**
+   * Returns whether this kind hits a single call on its links; see {@link
+   * dev.faultline.nemeses.CallFault}.
+   */
+  default boolean isCallFault() {
+    return false;
+  }
+
   /** Returns whether this kind degrades links without cutting them. */
   default boolean isNetworkFault() {
     return false;

@@ -58,9 +58,22 @@ public enum StandardFault implements FaultKind {
   CORRUPT(
       Capability.CORRUPT,
       "Kill a node, damage one of its data files, and restart it. Affects the same minority of nodes throughout a run.",
-      List.of(CorruptionShape.values()));
+      List.of(CorruptionShape.values())),
+  LOST_REPLY(
+      Capability.CALLS,
+      "Deliver one request between nodes, but drop its reply and reset the connection.",
+      Target.OF_LINKS),
+  FAILED_CALL(
+      Capability.CALLS,
+      "Drop one request between nodes, and reset its connection.",
+      Target.OF_LINKS),
+  SLOW_CALL(Capability.CALLS, "Delay one request between nodes by 0.2 to 6.4 s.", Target.OF_LINKS),
+  CALL_CRASH(
+      Capability.CALLS,
+      "Kill a node between two of its outgoing calls, then restart it with its data.",
+      Target.OF_LINKS);
 
-  private final String word = name().toLowerCase(Locale.ROOT);
+  private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
   private final Capability capability;
   private final String description;
   private final List<Variant> variants;
@@ -167,6 +180,11 @@ public enum StandardFault implements FaultKind {
       needed.add(Capability.LEADER);
     }
     return needed;
+  }
+
+  @Override
+  public boolean isCallFault() {
+    return capability == Capability.CALLS;
   }
 
   @Override

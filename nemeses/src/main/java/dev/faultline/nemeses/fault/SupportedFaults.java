@@ -51,8 +51,9 @@ public record SupportedFaults(
   /** Returns {@code spec}, or the custom fault that takes its name over from a built-in kind. */
   public FaultSpec resolve(FaultSpec spec) {
     CustomFault namesake = new CustomFault(spec.kind().word());
-    return spec.variant().isEmpty() && offer(namesake).isPresent()
-        ? new FaultSpec(namesake, Optional.empty(), spec.target())
+    return namesake.variants().containsAll(spec.variant().stream().toList())
+            && offer(namesake).isPresent()
+        ? new FaultSpec(namesake, spec.variant(), spec.target())
         : spec;
   }
 
@@ -144,7 +145,14 @@ public record SupportedFaults(
     return Arrays.stream(StandardFault.values())
         .filter(kind -> kind.word().equals(spec.kind().word()))
         .findFirst()
-        .map(kind -> FaultSpec.unknownVariant(kind, spec.toString()))
+        .map(kind ->
+            kind.isCallFault() && kind.variants().containsAll(spec.variant().stream().toList())
+                ? new PlanException(
+                    "'exchange' is missing: "
+                        + kind.word()
+                        + " needs the number of the call to hit",
+                    "For example, add \"exchange\": 3.")
+                : FaultSpec.unknownVariant(kind, spec.toString()))
         .orElseGet(() -> FaultSpec.unknown(spec.kind().word(), names));
   }
 

@@ -152,6 +152,10 @@ public record FaultPlan(List<FaultStep> steps) {
       }
       step.fault().check(ofTarget);
     }
+    if (spec.kind().isCallFault() && step.until().isPresent()) {
+      throw new PlanException(
+          "'until' does not apply to " + spec + ", which ends with its call", "Remove it.");
+    }
     if (!step.duration().isPositive()) {
       throw new PlanException("its duration must be greater than zero", "For example, use 5s.");
     }

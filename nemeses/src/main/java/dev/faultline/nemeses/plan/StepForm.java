@@ -5,7 +5,9 @@ import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
@@ -34,7 +36,8 @@ record StepForm(
     @Nullable String pieceDelay,
     @Nullable String ahead,
     @Nullable String period,
-    @Nullable Double rate) {
+    @Nullable Double rate,
+    @Nullable Integer exchange) {
 
   private static final List<String> EVENTS =
       List.of("leader-changed", "fault-started", "fault-stopped", "node-restarted");
@@ -74,7 +77,8 @@ record StepForm(
         text(links.pieceDelay()),
         clocks.ahead().isNegative() ? "-" + text(clocks.ahead().negated()) : text(clocks.ahead()),
         text(clocks.period()),
-        clocks.rate() == 1 ? null : clocks.rate());
+        clocks.rate() == 1 ? null : clocks.rate(),
+        fault.exchange() == 0 ? null : fault.exchange());
   }
 
   private static @Nullable String text(Duration duration) {
@@ -121,7 +125,14 @@ record StepForm(
           "Choose one of " + String.join(", ", spec.kind().variantNames()) + ".");
     }
     List<String> named = Objects.requireNonNullElse(nodes, List.of());
-    Fault restored = new Fault(spec.kind(), variant.get(), named, links(), clocks(), spec.target());
+    // Without its parameter, the name of a call fault can only be that of a custom fault.
+    FaultKind kind =
+        spec.kind().isCallFault() && exchange == null
+            ? new CustomFault(spec.kind().word())
+            : spec.kind();
+    int call = Objects.requireNonNullElse(exchange, 0);
+    Fault restored = new Fault(kind, variant.get(), named, links(), clocks(), spec.target(), call);
+    same("exchange", call, restored.exchange(), spec);
     rejectForeign(links(), restored.state(), spec);
     rejectForeign(clocks(), restored.clock(), spec);
     return restored;

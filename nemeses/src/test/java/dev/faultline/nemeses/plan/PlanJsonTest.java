@@ -9,8 +9,11 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.OfferedFault;
+import dev.faultline.nemeses.fault.Reach;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
@@ -18,6 +21,7 @@ import dev.faultline.nemeses.fault.Variant.Target;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
@@ -42,7 +46,7 @@ class PlanJsonTest {
                       NODES,
                       ANY,
                       Stream.of(
-                              "partition,kill,pause,slow,lossy,reset,bandwidth,slice,disconnect,clock"
+                              "partition,kill,pause,slow,lossy,reset,bandwidth,slice,disconnect,clock,lost-reply,failed-call,slow-call,call-crash"
                                   .split(","))
                           .map(FaultSpec::parse)
                           .toList(),
@@ -71,6 +75,24 @@ class PlanJsonTest {
                 .map(trigger -> new FaultStep("s", trigger, Duration.ofSeconds(1), fault))
                 .toList());
     assertThat(json.read(json.write(plan), "plan.json")).isEqualTo(plan);
+  }
+
+  @Test
+  void aCallFaultWithoutItsNumberIsACustomFaultOrAMistake() {
+    FaultPlan plan =
+        json.read(
+            "{\"version\": 1, \"steps\": [{\"id\": \"a\", \"at\": \"1s\", \"for\": \"1s\", \"fault\": \"lost-reply:all\"}]}",
+            "plan.json");
+    CustomFault namesake = new CustomFault("lost-reply");
+    SupportedFaults withCustom =
+        new SupportedFaults(
+            5,
+            EnumSet.allOf(Capability.class),
+            List.of(new OfferedFault(namesake, "", Reach.NODES, false, Optional.empty())));
+
+    plan.check(NODES, withCustom);
+    assertThat(withCustom.resolve(FaultSpec.parse("lost-reply:one")).kind()).isEqualTo(namesake);
+    assertThatThrownBy(() -> plan.check(NODES, ANY)).hasMessageContaining("'exchange' is missing");
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.proxy.ProxiedLinks;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import java.io.IOException;
@@ -124,6 +125,11 @@ record GatewayLinks(
   @Override
   public Set<Link> probePath(Link link) {
     return proxies.probePath(link);
+  }
+
+  @Override
+  public void intercept(CallInjector calls) {
+    proxies.intercept(calls);
   }
 
   @Override

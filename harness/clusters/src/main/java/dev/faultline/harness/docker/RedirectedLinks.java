@@ -11,6 +11,7 @@ import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.proxy.ConnectionProxies;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.fault.Fault;
@@ -150,6 +151,11 @@ record RedirectedLinks(ConnectionProxies proxies, DockerInfrastructure infrastru
   @Override
   public Set<Link> probePath(Link link) {
     return ImmutableSet.of(link, link.reverse());
+  }
+
+  @Override
+  public void intercept(CallInjector calls) {
+    proxies.intercept(calls);
   }
 
   /** Stops the proxies. The rules disappear with the pods. */

@@ -3,6 +3,7 @@ package dev.faultline.harness.proxy;
 import com.google.common.collect.ImmutableMap;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.system.HealthCheck;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import java.io.IOException;
@@ -29,6 +30,8 @@ public final class ConnectionProxies implements AutoCloseable {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
   private static final HealthCheck PROBE = HealthCheck.http("/");
 
+  private static final String PROBE_PORT = "probe";
+
   private final LinkProxies proxies;
   private final Map<Link, InetSocketAddress> toProbes = new LinkedHashMap<>();
 
@@ -53,7 +56,7 @@ public final class ConnectionProxies implements AutoCloseable {
       }
     }
     try {
-      started.toProbes.putAll(started.proxies.create("probe", upstreams, Map.of()));
+      started.toProbes.putAll(started.proxies.create(PROBE_PORT, upstreams, Map.of()));
       return started;
     } catch (IOException e) {
       started.close();
@@ -65,6 +68,13 @@ public final class ConnectionProxies implements AutoCloseable {
   public InetSocketAddress forward(Link link, InetSocketAddress server) throws IOException {
     return Objects.requireNonNull(
         proxies.create("" + server.getPort(), ImmutableMap.of(link, server), Map.of()).get(link));
+  }
+
+  /** Lets {@code calls} see the connections of the nodes, but not those of probes. */
+  public void intercept(CallInjector calls) {
+    proxies.portNames().stream()
+        .filter(port -> !port.equals(PROBE_PORT))
+        .forEach(port -> proxies.intercept(port, calls));
   }
 
   /** Sets all links to the given states; see {@link LinkProxies#shape}. */

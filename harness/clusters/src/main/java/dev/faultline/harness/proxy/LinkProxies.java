@@ -1,6 +1,7 @@
 package dev.faultline.harness.proxy;
 
 import com.google.common.net.InetAddresses;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import eu.rekawek.toxiproxy.Proxy;
@@ -12,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -44,6 +46,10 @@ public final class LinkProxies implements AutoCloseable {
           Thread.ofPlatform().daemon().name("link-changes-", 0).factory());
 
   private final Map<Link, LinkDriver> drivers = new LinkedHashMap<>();
+
+  /** The name of each link's proxy, by port name. */
+  private final Map<String, Map<Link, String>> proxyNames = new LinkedHashMap<>();
+
   private CompletableFuture<?> last = CompletableFuture.completedFuture(0L); // Guarded by this.
   private volatile boolean closed;
 
@@ -86,6 +92,7 @@ public final class LinkProxies implements AutoCloseable {
               link.from() + "-to-" + link.to() + (name.isEmpty() ? "" : "-" + name),
               text(at),
               text(upstream.getValue()));
+      proxyNames.computeIfAbsent(name, unused -> new LinkedHashMap<>()).put(link, proxy.getName());
       driver(link).add(proxy, ToxicDirection.UPSTREAM);
       if (twoWay) {
         driver(link.reverse()).add(proxy, ToxicDirection.DOWNSTREAM);
@@ -95,6 +102,18 @@ public final class LinkProxies implements AutoCloseable {
       dialled.put(link, new InetSocketAddress(at.getAddress(), port));
     }
     return dialled;
+  }
+
+  /** Returns the names of the ports that have proxies. */
+  Set<String> portNames() {
+    return proxyNames.keySet();
+  }
+
+  /** Lets {@code calls} see the connections that the proxies of a port accept from now on. */
+  void intercept(String port, CallInjector calls) {
+    proxyNames
+        .getOrDefault(port, Map.of())
+        .forEach((link, proxy) -> server.intercept(proxy, reset -> calls.connection(link, reset)));
   }
 
   static String text(InetSocketAddress address) {

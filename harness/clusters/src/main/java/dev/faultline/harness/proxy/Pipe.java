@@ -44,6 +44,9 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   /** A user event that makes pipes re-evaluate their queued data after the toxics have changed. */
   static final Object LOOK_AGAIN = new Object();
 
+  /** A user event that holds back the data that arrives next. */
+  record Hold(long nanos) {}
+
   /** The maximum number of queued chunks while there is latency; the same as in Toxiproxy. */
   private static final int LATENCY_CHUNKS = 1024;
 
@@ -203,6 +206,8 @@ final class Pipe extends ChannelInboundHandlerAdapter {
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event == ChannelInputShutdownEvent.INSTANCE) {
       sourceEnded = true;
+    } else if (event instanceof Hold(long nanos)) {
+      freeNanos = Math.max(freeNanos, System.nanoTime() + nanos);
     }
     passOn();
     if (back != null && !destination.isOpen()) {

@@ -5,6 +5,7 @@ import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.PeerNames;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import java.io.IOException;
@@ -49,6 +50,7 @@ public final class ProxiedLinks implements ClusterLinks {
   private final List<Port> ports;
   private final LinkProxies proxies;
   private final Map<String, SocksFront> fronts = new LinkedHashMap<>();
+  private volatile CallInjector calls = new CallInjector();
 
   private ProxiedLinks(SystemUnderTest system, List<Port> ports, LinkProxies proxies) {
     this.system = system;
@@ -224,8 +226,11 @@ public final class ProxiedLinks implements ClusterLinks {
 
   @Override
   public CompletionStage<Long> probe(Link link, int payloadBytes) {
-    return system.probePeer(
-        ports.getFirst().dialled(link.from(), link.to()), payloadBytes, PROBE_TIMEOUT);
+    InetSocketAddress proxy = ports.getFirst().dialled(link.from(), link.to());
+    Runnable resume = calls.suspend(link);
+    return system
+        .probePeer(proxy, payloadBytes, PROBE_TIMEOUT)
+        .whenComplete((unused, failure) -> resume.run());
   }
 
   /**
@@ -240,6 +245,12 @@ public final class ProxiedLinks implements ClusterLinks {
   @Override
   public CompletionStage<Long> shape(Map<Link, LinkState> states) {
     return proxies.shape(states);
+  }
+
+  @Override
+  public void intercept(CallInjector injector) {
+    calls = injector;
+    proxies.portNames().forEach(port -> proxies.intercept(port, injector));
   }
 
   @Override

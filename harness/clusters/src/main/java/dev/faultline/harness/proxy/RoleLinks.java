@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.cluster.DirectLinks;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.Role;
@@ -144,6 +145,12 @@ public final class RoleLinks implements ClusterLinks {
     return isWithinRole(link)
         ? within(link.from()).probePath(link)
         : ImmutableSet.of(link, link.reverse());
+  }
+
+  @Override
+  public void intercept(CallInjector calls) {
+    between.intercept(calls);
+    withinRoles.values().forEach(links -> links.intercept(calls));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.faultline.harness.proxy;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
+import dev.faultline.nemeses.CallInjector;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
@@ -17,6 +18,8 @@ import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy that forwards connections from one listening port to one upstream address, subject to
@@ -31,6 +34,7 @@ final class TcpProxy implements AutoCloseable {
   private final Channel listener;
   private final List<Toxic> toxics = new ArrayList<>();
   private volatile ProxyState state = ProxyState.NO_TOXICS;
+  private volatile @Nullable Function<Runnable, CallInjector.Connection> calls;
 
   /**
    * Starts listening.
@@ -82,6 +86,11 @@ final class TcpProxy implements AutoCloseable {
     apply();
   }
 
+  /** Subjects new connections to call faults. {@code register} gets the task that resets one. */
+  void intercept(Function<Runnable, CallInjector.Connection> register) {
+    calls = register;
+  }
+
   private void apply() {
     state = state.next(effect("upstream"), effect("downstream"));
     open.forEach(socket -> socket.pipeline().fireUserEventTriggered(Pipe.LOOK_AGAIN));
@@ -106,8 +115,12 @@ final class TcpProxy implements AutoCloseable {
     Pipe.dial(client, upstream, open)
         .addListener((ChannelFuture dialled) -> {
           if (dialled.isSuccess()) {
-            Pipe.join(
-                client, (SocketChannel) dialled.channel(), () -> state, whenAccepted, nextRandom());
+            SocketChannel server = (SocketChannel) dialled.channel();
+            Function<Runnable, CallInjector.Connection> register = calls;
+            if (register != null) {
+              CallFilter.install(client, server, register);
+            }
+            Pipe.join(client, server, () -> state, whenAccepted, nextRandom());
           } else {
             resetWhenNotCut(client);
           }

@@ -3,6 +3,7 @@ package dev.faultline.harness.proxy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.faultline.harness.Loopback;
+import dev.faultline.nemeses.CallInjector;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
@@ -12,9 +13,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -73,6 +76,11 @@ public final class ToxiproxyServer implements AutoCloseable {
 
   public int port() {
     return http.getAddress().getPort();
+  }
+
+  /** See {@link TcpProxy#intercept}. Toxiproxy's API has no equivalent. */
+  synchronized void intercept(String proxy, Function<Runnable, CallInjector.Connection> calls) {
+    Objects.requireNonNull(proxies.get(proxy), proxy).intercept(calls);
   }
 
   /** Stops listening and closes every connection. Idempotent. */

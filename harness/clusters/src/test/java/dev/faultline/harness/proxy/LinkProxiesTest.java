@@ -4,18 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.faultline.nemeses.CallFault;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import eu.rekawek.toxiproxy.ToxiproxyClient;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class LinkProxiesTest {
 
@@ -76,6 +82,28 @@ class LinkProxiesTest {
     probe(BACK, 5000);
 
     shape(Map.of());
+    probe(THERE, 5000);
+  }
+
+  @ParameterizedTest
+  @EnumSource(CallFault.Effect.class)
+  void aCallFaultHitsOneCall(CallFault.Effect effect) throws IOException {
+    CallInjector calls = new CallInjector();
+    proxies.intercept("", calls);
+    Duration delay = Duration.ofMillis(effect == CallFault.Effect.DELAY ? 150 : 0);
+    CallInjector.Trap trap = calls.arm(new CallFault(effect, 1, delay), Set.of(THERE), () -> {});
+
+    probe(BACK, 5000);
+    assertThat(trap.hit()).isEmpty();
+    switch (effect) {
+      case LOSE_REPLY, FAIL ->
+          assertThatThrownBy(() -> probe(THERE, 5000)).isInstanceOf(SocketException.class);
+      case DELAY -> assertThat(probe(THERE, 5000)).isGreaterThanOrEqualTo(delay.toNanos());
+      case CRASH ->
+          assertThatThrownBy(() -> probe(THERE, 150)).isInstanceOf(SocketTimeoutException.class);
+    }
+
+    await().until(() -> trap.hit().isPresent());
     probe(THERE, 5000);
   }
 

@@ -8,6 +8,7 @@ import static dev.faultline.harness.cluster.Platform.LINUX_SIMULATOR;
 import static dev.faultline.harness.cluster.Platform.PROCESS;
 import static dev.faultline.harness.cluster.Platform.SSH;
 import static dev.faultline.nemeses.Capability.BANDWIDTH;
+import static dev.faultline.nemeses.Capability.CALLS;
 import static dev.faultline.nemeses.Capability.CLOCK_RATE;
 import static dev.faultline.nemeses.Capability.CLOCK_SET;
 import static dev.faultline.nemeses.Capability.CORRUPT;
@@ -113,6 +114,8 @@ public record CapabilityTable(
               List.of(UPGRADE, CORRUPT, REWRITE_FILES),
               List.of(PROCESS, DOCKER, JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(List.of(CORRUPT), List.of(IN_PROCESS_SIMULATOR)),
+          row(List.of(CALLS), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
+          row(List.of(CALLS), List.of(PROCESS, DOCKER), Requirement.PROXIES),
           row(List.of(CLOCK_RATE), SIMULATORS),
           row(List.of(CLOCK_RATE), List.of(PROCESS, DOCKER, SSH), Requirement.SERVED_CLOCK),
           row(List.of(CLOCK_SET), SIMULATORS, Requirement.WALL_CLOCK),

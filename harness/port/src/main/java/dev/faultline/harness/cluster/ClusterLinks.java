@@ -1,5 +1,6 @@
 package dev.faultline.harness.cluster;
 
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import java.net.InetSocketAddress;
@@ -40,6 +41,11 @@ public interface ClusterLinks extends AutoCloseable {
 
   /** See {@link dev.faultline.nemeses.Cluster#probePath}. */
   Set<Link> probePath(Link link);
+
+  /**
+   * Lets {@code calls} see the connections that pass through proxies. Does nothing without proxies.
+   */
+  default void intercept(CallInjector calls) {}
 
   /** Removes the proxies or packet filters. */
   @Override

@@ -7,6 +7,7 @@ import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.Timekeeping;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
@@ -55,6 +56,7 @@ public final class ThreadedCluster implements ManagedCluster {
   private final Map<String, ClusterNode> nodes;
   private final Map<String, ExecutorService> threads = new LinkedHashMap<>();
   private final NodeProbes probes;
+  private final CallInjector calls = new CallInjector();
   private final Map<String, NodeAddresses> addresses;
   private final @Nullable MemberChanges members;
 
@@ -81,6 +83,7 @@ public final class ThreadedCluster implements ManagedCluster {
     this.kind = kind;
     this.layout = layout;
     this.links = links;
+    links.intercept(calls);
     this.infrastructure = infrastructure;
     this.nodes = new LinkedHashMap<>(nodes);
     this.addresses = new LinkedHashMap<>(addresses);
@@ -400,6 +403,11 @@ public final class ThreadedCluster implements ManagedCluster {
   @Override
   public Set<Link> probePath(Link link) {
     return links.probePath(link);
+  }
+
+  @Override
+  public Optional<CallInjector> calls() {
+    return Optional.of(calls);
   }
 
   private interface Act {

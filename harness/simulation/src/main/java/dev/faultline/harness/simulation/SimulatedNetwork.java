@@ -1,6 +1,7 @@
 package dev.faultline.harness.simulation;
 
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkEffect;
 import dev.faultline.nemeses.LinkState;
@@ -52,6 +53,7 @@ public final class SimulatedNetwork {
   private final Scheduler scheduler;
   private final RandomGenerator random;
   private final Rarity rarity = new Rarity();
+  private final CallInjector calls = new CallInjector();
   private SimulatorFaultRates world;
   private Map<Link, LinkState> states = Map.of();
 
@@ -81,6 +83,11 @@ public final class SimulatedNetwork {
   /** Applies the latency and background fault rates in {@code settings}. */
   public void become(SimulatorFaultRates settings) {
     world = settings;
+  }
+
+  /** Returns the injector of faults into the calls on TCP connections. */
+  public CallInjector calls() {
+    return calls;
   }
 
   /** Sets the state of all links. Links that are not listed become healthy. */

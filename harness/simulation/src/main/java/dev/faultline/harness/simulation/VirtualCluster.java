@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
@@ -257,6 +258,11 @@ public abstract class VirtualCluster implements ManagedCluster {
   @Override
   public final OptionalLong affectedMessages(Link link, LinkEffect effect) {
     return OptionalLong.of(network.affectedMessages(link, effect));
+  }
+
+  @Override
+  public final Optional<CallInjector> calls() {
+    return Optional.of(network.calls());
   }
 
   private boolean isReachable(String name) {

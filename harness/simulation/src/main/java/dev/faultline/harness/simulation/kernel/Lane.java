@@ -60,6 +60,11 @@ final class Lane {
     arriveAfter(nanos.getAsLong(), arrival);
   }
 
+  /** Holds all segments that are sent from now on back for at least {@code nanos}. */
+  void hold(long nanos) {
+    lastArrivalNanos = Math.max(lastArrivalNanos, network.now() + nanos);
+  }
+
   private void arriveAfter(long nanos, Runnable arrival) {
     lastArrivalNanos = Math.max(lastArrivalNanos, network.now() + nanos);
     network.scheduler().at(lastArrivalNanos, arrival);

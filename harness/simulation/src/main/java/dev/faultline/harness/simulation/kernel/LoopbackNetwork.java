@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation.kernel;
 
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -59,6 +60,10 @@ public final class LoopbackNetwork {
 
   Ports<UdpSocket> datagrams() {
     return datagrams;
+  }
+
+  CallInjector calls() {
+    return links.calls();
   }
 
   public SocketPaths paths() {

@@ -12,6 +12,7 @@ import static dev.faultline.harness.simulation.kernel.Socket.SO_RCVBUF;
 import static dev.faultline.harness.simulation.kernel.Socket.SO_SNDBUF;
 
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -76,6 +77,10 @@ public final class StreamSocket extends NetworkSocket {
   private int unread;
 
   private @Nullable StreamSocket peer;
+
+  /** Applies call faults to this connection; null if both ends are on the same node. */
+  private CallInjector.@Nullable Connection calls;
+
   private Scheduler.@Nullable Timer givesUp;
 
   /** The pending errno that the next call reports (SO_ERROR), or 0. */
@@ -199,6 +204,9 @@ public final class StreamSocket extends NetworkSocket {
     own.isAccepted = true;
     ports.join(own);
     dialler.peer = own;
+    Link link = dialler.link();
+    own.calls = link == null ? null : network.calls().connection(link, own::resetBothEnds);
+    dialler.calls = own.calls;
     own.lane.send(0, dialler::connected);
     pending.add(own);
     changed();
@@ -354,6 +362,14 @@ public final class StreamSocket extends NetworkSocket {
       return from.hasRemaining() ? -Errno.EAGAIN : 0;
     }
     byte[] piece = Bytes.take(from, count);
+    if (calls != null) {
+      CallInjector.Action action =
+          isAccepted ? calls.reply() : calls.request(ByteBuffer.wrap(piece), network.now());
+      if (!action.forwards()) {
+        return count;
+      }
+      lane.hold(action.delayNanos());
+    }
     to.unread += count;
     lane.send(count, () -> to.arrived(piece));
     return count;
@@ -495,6 +511,9 @@ public final class StreamSocket extends NetworkSocket {
 
   @Override
   protected void closing() {
+    if (calls != null && !isAccepted) {
+      calls.closed();
+    }
     stopDialling();
     dropPending();
     if (state == State.DIALLING || received.size() > 0 || get(SOL_SOCKET, SO_LINGER) == 0) {

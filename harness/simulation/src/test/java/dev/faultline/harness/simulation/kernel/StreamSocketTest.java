@@ -10,13 +10,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.nemeses.CallFault;
+import dev.faultline.nemeses.Link;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +98,51 @@ class StreamSocketTest {
     assertThat(write(server, "answer")).isEqualTo(6);
     scheduler.runUntilIdle();
     assertThat(read(client)).isEqualTo(6);
+  }
+
+  private void armFirstCall(CallFault.Effect effect, Duration delay) {
+    network
+        .calls()
+        .arm(new CallFault(effect, 1, delay), Set.of(new Link("client", "server")), () -> {});
+  }
+
+  @Test
+  void aCallWhoseReplyIsLostHasReachedTheServer() {
+    StreamSocket server = connect();
+    armFirstCall(CallFault.Effect.LOSE_REPLY, Duration.ZERO);
+
+    write(client, "COMMIT");
+    scheduler.runUntilIdle();
+    assertThat(read(server)).isEqualTo(6);
+    write(server, "done");
+    scheduler.runUntilIdle();
+
+    assertThat(read(client)).isEqualTo(-Errno.ECONNRESET);
+  }
+
+  @Test
+  void aFailedCallNeverReachesTheServer() {
+    StreamSocket server = connect();
+    armFirstCall(CallFault.Effect.FAIL, Duration.ZERO);
+
+    write(client, "COMMIT");
+    scheduler.runUntilIdle();
+
+    assertThat(List.of(read(server), read(client))).containsOnly(-Errno.ECONNRESET);
+  }
+
+  @Test
+  void aSlowCallArrivesEvenAfterTheCallerHasGivenUp() {
+    StreamSocket server = connect();
+    armFirstCall(CallFault.Effect.DELAY, Duration.ofSeconds(2));
+
+    write(client, "COMMIT");
+    client.close();
+    scheduler.runFor(Duration.ofSeconds(1));
+    assertThat(read(server)).isEqualTo(-Errno.EAGAIN);
+    scheduler.runUntilIdle();
+
+    assertThat(read(server)).isEqualTo(6);
   }
 
   @Test

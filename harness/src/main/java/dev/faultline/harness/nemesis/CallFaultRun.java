@@ -1,0 +1,253 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.checkers.faults.FaultWindow.Effect;
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.nemeses.CallFault;
+import dev.faultline.nemeses.CallInjector;
+import dev.faultline.nemeses.CallInjector.Hit;
+import dev.faultline.nemeses.fault.ActiveFault;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.text.NumberText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The execution of a step with a {@linkplain CallFault call fault}. The fault is armed for the
+ * step's duration, and is effective if it hits a call in that time. The first fault of a kind waits
+ * twice as long, because a run in which a planned kind never hit proves nothing.
+ *
+ * <p>A lost reply or a failed call ends the step at once, and a slow call when its delay is over.
+ * After a crash, the caller stays down for the rest of the duration.
+ */
+final class CallFaultRun implements Step {
+
+  private enum State {
+    WAITING,
+    LOOKING_UP,
+    ARMED,
+    HIT,
+    HEALING,
+    ENDED
+  }
+
+  private final FaultStep step;
+  private final CallFault call;
+  private final PlanRunner runner;
+  private final TargetLookup targets;
+  private State state = State.WAITING;
+  private FaultRecord record;
+  private boolean overtime;
+  private CallInjector.@Nullable Trap trap;
+  private Scheduler.@Nullable Timer stop;
+
+  /** The kill of the caller, once a crash has hit. */
+  private @Nullable ActiveFault kill;
+
+  CallFaultRun(FaultStep step, CallFault call, PlanRunner runner) {
+    this.step = step;
+    this.call = call;
+    this.runner = runner;
+    this.targets = new TargetLookup(step, runner, (fault, unused) -> arm(fault), this::skip);
+    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
+  }
+
+  @Override
+  public FaultRecord record() {
+    return record;
+  }
+
+  @Override
+  public boolean ended() {
+    return state == State.ENDED;
+  }
+
+  @Override
+  public void strike() {
+    if (state == State.WAITING) {
+      state = State.LOOKING_UP;
+      targets.find();
+    }
+  }
+
+  private void arm(ActiveFault fault) {
+    state = State.ARMED;
+    record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, "");
+    runner.log.started(record);
+    trap =
+        runner
+            .cluster
+            .calls()
+            .orElseThrow()
+            .arm(call, fault.links().keySet(), () -> runner.loop.post(this::onHit));
+    stopAfter(step.duration(), this::timeIsUp);
+    runner.observed(new Trigger.FaultStarted(step.id()));
+  }
+
+  private void stopAfter(Duration delay, Runnable task) {
+    if (stop != null) {
+      stop.cancel();
+    }
+    stop = runner.loop.after(delay.toNanos(), task);
+  }
+
+  private void timeIsUp() {
+    if (state == State.ARMED && !overtime && !runner.seen.contains(step.fault().kind())) {
+      overtime = true;
+      stopAfter(step.duration(), this::timeIsUp);
+    } else {
+      remove();
+    }
+  }
+
+  private void onHit() {
+    if (state != State.ARMED) {
+      return;
+    }
+    state = State.HIT;
+    Hit hit = Objects.requireNonNull(trap).hit().orElseThrow();
+    if (call.effect() == CallFault.Effect.CRASH) {
+      killCaller(hit);
+    } else {
+      confirm(hit);
+      stopAfter(call.delay(), this::remove);
+    }
+  }
+
+  private void killCaller(Hit hit) {
+    List<String> caller = List.of(hit.link().from());
+    kill =
+        new ActiveFault(
+            step.id(), new Fault(StandardFault.KILL, Target.ONE, caller), caller, Map.of(), false);
+    runner.reconciler.add(
+        kill,
+        settled -> {
+          settled.errors().forEach(this::trouble);
+          settled.defects().forEach(runner.log::injectionFailed);
+          if (settled.errors().isEmpty()) {
+            confirm(hit);
+          } else {
+            record = record.with(Effect.INEFFECTIVE, settled.errors().getFirst());
+          }
+        });
+  }
+
+  private void confirm(Hit hit) {
+    String caller = hit.link().from();
+    String callee = hit.link().to();
+    String what =
+        switch (call.effect()) {
+          case LOSE_REPLY -> "reply from %s to %s lost".formatted(callee, caller);
+          case FAIL -> "call from %s to %s failed".formatted(caller, callee);
+          case DELAY ->
+              "call from %s to %s delayed by %s"
+                  .formatted(caller, callee, NumberText.duration(call.delay().toNanos()));
+          case CRASH -> "%s killed just before a call to %s".formatted(caller, callee);
+        };
+    record =
+        new FaultRecord(
+            step.id(),
+            step.fault(),
+            kill == null ? List.of(caller, callee) : List.of(caller),
+            Effect.EFFECTIVE,
+            what + (hit.request().isEmpty() ? "" : " (request: " + hit.request() + ")"));
+    runner.seen.add(step.fault().kind());
+    runner.log.placed(step.id());
+  }
+
+  private void remove() {
+    CallInjector.Trap armed = trap;
+    if (armed == null || (state != State.ARMED && state != State.HIT)) {
+      return;
+    }
+    armed.disarm();
+    if (state == State.ARMED) { // The notification of a hit may still be on its way.
+      Optional<Hit> late = armed.hit();
+      if (late.isPresent() && call.effect() != CallFault.Effect.CRASH) {
+        confirm(late.get());
+      } else {
+        record =
+            record.with(
+                Effect.SKIPPED, "no connection reached call " + call.exchange() + " in time");
+      }
+    }
+    state = State.HEALING;
+    runner.log.removing(step.id());
+    ActiveFault killed = kill;
+    if (killed == null) {
+      stopped();
+      healed(List.of());
+      return;
+    }
+    runner.reconciler.remove(
+        killed,
+        settled -> {
+          settled.defects().forEach(runner.log::removalFailed);
+          settled.errors().forEach(this::trouble);
+          stopped();
+          new HealCheck(
+                  runner,
+                  List.of(),
+                  killed.targets(),
+                  List.of(),
+                  PlanRunner.HEALED_WITHIN,
+                  this::healed)
+              .look();
+        });
+  }
+
+  private void stopped() {
+    runner.log.stopped(record);
+    runner.observed(new Trigger.FaultStopped(step.id()));
+  }
+
+  private void healed(List<String> missing) {
+    missing.forEach(what -> trouble("after the fault " + what));
+    if (missing.isEmpty()) {
+      runner.log.healed(step.id());
+    }
+    end();
+  }
+
+  @Override
+  public void abort() {
+    switch (state) {
+      case WAITING -> {
+        record = record.with(Effect.SKIPPED, "the main phase ended before it began");
+        end();
+      }
+      case LOOKING_UP -> {
+        targets.cancel();
+        skip(List.of(), "the main phase ended while its targets were looked up");
+      }
+      case ARMED, HIT -> remove();
+      case HEALING, ENDED -> {}
+    }
+  }
+
+  private void skip(List<String> nodes, String why) {
+    record = new FaultRecord(step.id(), step.fault(), nodes, Effect.SKIPPED, why);
+    runner.log.started(record);
+    stopped();
+    end();
+  }
+
+  private void end() {
+    if (stop != null) {
+      stop.cancel();
+    }
+    state = State.ENDED;
+    runner.finishIfAllEnded();
+  }
+
+  private void trouble(String what) {
+    runner.log.trouble(step.id() + ": " + what);
+  }
+}

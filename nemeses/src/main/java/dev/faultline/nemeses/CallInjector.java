@@ -1,0 +1,255 @@
+package dev.faultline.nemeses;
+
+import dev.faultline.nemeses.CallFault.Effect;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies {@linkplain CallFault call faults} to the TCP connections between nodes, without knowing
+ * their protocol. A simulated network or a proxy reports the data of each connection before it
+ * forwards it, and obeys the result. Thread-safe.
+ *
+ * <p>The node that opened a connection is the caller. A call begins when the caller sends data
+ * after a reply, or after a pause, since some requests get no reply. Calls are counted for each
+ * connection from the time when a fault is armed. A new connection continues the count of one that
+ * was closed, so that programs that connect for each call are hit too.
+ */
+public final class CallInjector {
+
+  /** Data that follows earlier data of the caller within this time belongs to the same request. */
+  private static final long MAX_GAP_NANOS = Duration.ofMillis(10).toNanos();
+
+  private static final int MAX_EXCERPT_LENGTH = 48;
+  private static final int MAX_SCANNED_BYTES = 128;
+  private static final Pattern TEXT = Pattern.compile("[ -~]{3,}");
+
+  /**
+   * The call that a fault has hit.
+   *
+   * @param link leads from the caller to the node that it called
+   * @param request the beginning of the request as text; empty if it is binary or encrypted
+   */
+  public record Hit(Link link, String request) {}
+
+  /**
+   * What to do with data.
+   *
+   * @param delayNanos how long to hold it back before it is forwarded
+   */
+  public record Action(boolean forwards, long delayNanos) {
+    static final Action FORWARD = new Action(true, 0);
+    static final Action DROP = new Action(false, 0);
+  }
+
+  /** The calls of one connection since a fault was armed. */
+  private static final class Calls {
+    int count;
+    boolean awaitsReply;
+    long lastSentNanos;
+    String request = "";
+  }
+
+  private final List<Trap> traps = new CopyOnWriteArrayList<>();
+  private final List<Link> suspended = new ArrayList<>();
+
+  /**
+   * Arms {@code fault}. It hits at most once, on the first connection that reaches its exchange.
+   *
+   * @param links the links from the callers to the nodes that they call
+   * @param onHit called on the thread that reports the data; must not block or close connections
+   */
+  public Trap arm(CallFault fault, Set<Link> links, Runnable onHit) {
+    Trap trap = new Trap(fault, new TreeSet<>(links), onHit);
+    traps.add(trap);
+    return trap;
+  }
+
+  /**
+   * Ignores {@code link} until the result is run, so that a probe of it is not taken for a call.
+   */
+  public synchronized Runnable suspend(Link link) {
+    suspended.add(link);
+    return () -> {
+      synchronized (this) {
+        suspended.remove(link);
+      }
+    };
+  }
+
+  /**
+   * Registers a connection that {@code link.from()} has opened.
+   *
+   * @param reset resets both of its ends; may be called on any thread
+   */
+  public Connection connection(Link link, Runnable reset) {
+    return new Connection(link, reset);
+  }
+
+  /** An armed fault. */
+  public final class Trap {
+    private final CallFault fault;
+    private final Set<Link> links;
+    private final Runnable onHit;
+    private final Map<Connection, Calls> calls = new LinkedHashMap<>();
+
+    /** The highest count of a closed connection that no new one has continued yet. */
+    private int carried;
+
+    private @Nullable Connection victim;
+    private @Nullable Hit hit;
+
+    private Trap(CallFault fault, Set<Link> links, Runnable onHit) {
+      this.fault = fault;
+      this.links = links;
+      this.onHit = onHit;
+    }
+
+    /** Returns the call that this fault has hit, if any. */
+    public Optional<Hit> hit() {
+      synchronized (CallInjector.this) {
+        return Optional.ofNullable(hit);
+      }
+    }
+
+    /** Ends the fault. A connection whose data it was dropping is reset, since it has a gap. */
+    public void disarm() {
+      Connection broken;
+      synchronized (CallInjector.this) {
+        broken = traps.remove(this) && fault.effect() == Effect.CRASH ? victim : null;
+      }
+      if (broken != null) {
+        broken.reset.run();
+      }
+    }
+
+    private boolean watches(Connection connection) {
+      return hit == null && links.contains(connection.link) && !suspended.contains(connection.link);
+    }
+
+    /** Counts the call, and returns whether the fault hits its request. */
+    private boolean hitsRequest(Connection connection, ByteBuffer data, long nowNanos) {
+      Calls known = calls.get(connection);
+      if (known == null) {
+        known = new Calls();
+        known.count = carried;
+        carried = 0;
+        calls.put(connection, known);
+      }
+      if (!known.awaitsReply || nowNanos - known.lastSentNanos > MAX_GAP_NANOS) {
+        known.count++;
+        known.request = excerpt(data);
+      }
+      known.awaitsReply = true;
+      known.lastSentNanos = nowNanos;
+      return fault.effect() != Effect.LOSE_REPLY && hits(connection, known);
+    }
+
+    private boolean hitsReply(Connection connection) {
+      Calls known = calls.get(connection);
+      if (known == null || !known.awaitsReply) {
+        return false;
+      }
+      known.awaitsReply = false;
+      return fault.effect() == Effect.LOSE_REPLY && hits(connection, known);
+    }
+
+    private boolean hits(Connection connection, Calls known) {
+      if (known.count < fault.exchange()) {
+        return false;
+      }
+      victim = connection;
+      hit = new Hit(connection.link, known.request);
+      onHit.run();
+      return true;
+    }
+  }
+
+  /** One TCP connection. Its methods are cheap while no fault is armed. */
+  public final class Connection {
+    private final Link link;
+    private final Runnable reset;
+
+    /** Whether data was dropped, after which none may follow. */
+    private volatile boolean isBroken;
+
+    private Connection(Link link, Runnable reset) {
+      this.link = link;
+      this.reset = reset;
+    }
+
+    /** Reports {@code data} from the caller, without consuming it. */
+    public Action request(ByteBuffer data, long nowNanos) {
+      return intercept(trap -> trap.hitsRequest(this, data, nowNanos));
+    }
+
+    /** Reports data for the caller. */
+    public Action reply() {
+      return intercept(trap -> trap.hitsReply(this));
+    }
+
+    private Action intercept(Predicate<Trap> hits) {
+      if (isBroken || traps.isEmpty()) {
+        return isBroken ? Action.DROP : Action.FORWARD;
+      }
+      CallFault fault;
+      synchronized (CallInjector.this) {
+        fault =
+            traps.stream()
+                .filter(trap -> trap.watches(this) && hits.test(trap))
+                .findFirst()
+                .map(trap -> trap.fault)
+                .orElse(null);
+      }
+      if (fault == null || fault.effect() == Effect.DELAY) {
+        return fault == null ? Action.FORWARD : new Action(true, fault.delay().toNanos());
+      }
+      isBroken = true;
+      if (fault.effect() != Effect.CRASH) { // A caller that is about to crash must not retry.
+        reset.run();
+      }
+      return Action.DROP;
+    }
+
+    /** Reports that the connection was closed. Idempotent. */
+    public void closed() {
+      synchronized (CallInjector.this) {
+        for (Trap trap : traps) {
+          Calls known = trap.calls.remove(this);
+          trap.carried = Math.max(trap.carried, known == null ? 0 : known.count);
+        }
+      }
+    }
+  }
+
+  /**
+   * Returns the text at the beginning of {@code data}, or an empty string if it is mostly binary.
+   */
+  private static String excerpt(ByteBuffer data) {
+    byte[] bytes = new byte[Math.min(data.remaining(), MAX_SCANNED_BYTES)];
+    data.duplicate().get(bytes);
+    String text =
+        TEXT.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+            .results()
+            .map(found -> found.group().strip())
+            .collect(Collectors.joining(" "));
+    if (text.length() * 5 < bytes.length * 2) {
+      return "";
+    }
+    return text.length() > MAX_EXCERPT_LENGTH
+        ? text.substring(0, MAX_EXCERPT_LENGTH) + "..."
+        : text;
+  }
+}
