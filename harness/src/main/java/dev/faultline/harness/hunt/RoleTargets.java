@@ -25,13 +25,12 @@ record RoleTargets(List<String> faults) implements Strategy {
   /** One in this many runs keeps the faults that earlier strategies chose. */
   private static final int UNTARGETED_ONE_IN = 4;
 
-  static RoleTargets of(SearchSpace space) {
+  /** Returns the roles of the system that {@code space} is for. */
+  static Roles rolesOf(SearchSpace space) {
     Scenario scenario = Scenario.resolve(space.given());
-    Roles roles =
-        scenario.system().roles().isEmpty()
-            ? Roles.single(List.of())
-            : RunSetup.ask(scenario, system -> system.roles(scenario.cluster().nodeNames()));
-    return of(roles, space::allows);
+    return scenario.system().roles().isEmpty()
+        ? Roles.single(List.of())
+        : RunSetup.ask(scenario, system -> system.roles(scenario.cluster().nodeNames()));
   }
 
   /** Lists the faults for {@code roles} whose kinds are {@code allowed}. */

@@ -11,6 +11,7 @@ import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.nemeses.Roles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,7 +65,9 @@ public final class ScenarioGenerator {
     if (space.isLinuxProgram()) {
       all.add(new Themes());
     }
-    all.add(RoleTargets.of(space));
+    Roles roles = RoleTargets.rolesOf(space);
+    all.add(RoleTargets.of(roles, space::allows));
+    all.add(CallFaults.of(roles, space::allows));
     space.variants().snapshotRule().ifPresent(rule -> all.add(new LaggingNode(rule)));
     if (space.isLinuxProgram() && space.hasWatchStreams()) {
       all.add(new WatchOptions());

@@ -109,6 +109,9 @@ record SearchSpace(
     Map<String, String> faults = new LinkedHashMap<>();
     if (!ofSystem.options().containsKey(FaultSettings.FAULTS)) {
       FAULTS.forEach(kind -> faults.put(kind, kind));
+      if (scenario.system().roles().isPresent()) {
+        CallFaults.KINDS.forEach(kind -> faults.put(kind, kind));
+      }
       return faults;
     }
     for (FaultSpec fault : scenario.faults().kinds()) {
