@@ -45,6 +45,7 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>faultline</include>
+        <include>harness/examples/*/*.py</include>
         <include>harness/systems/**/*.sh</include>
         <include>harness/systems/*/bin/*</include>
       </includes>
