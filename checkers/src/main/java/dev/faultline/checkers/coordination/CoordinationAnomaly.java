@@ -17,7 +17,9 @@ public enum CoordinationAnomaly implements Finding.Kind {
   /** A client saw a leader or a leader's value after a later one had been seen. */
   STALE_WORD("Stale leader observation"),
   /** An observer saw a value that no leader had proclaimed. */
-  GARBAGE_WORD("Unknown leader value");
+  GARBAGE_WORD("Unknown leader value"),
+  /** After recovery, one node kept refusing a lock or leadership that was free. */
+  BLOCKED_NODE("Node never grants a free lock");
 
   private final String title;
 

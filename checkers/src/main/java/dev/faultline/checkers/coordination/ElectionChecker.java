@@ -38,12 +38,6 @@ public final class ElectionChecker implements Checker {
 
   public static final String NAME = "elections";
 
-  /**
-   * The time allowed for a takeover beyond the lease. Systems check for expired leases only
-   * periodically, and restart leases when the cluster gets a new leader.
-   */
-  private static final long LATEST_NANOS = TimeUnit.SECONDS.toNanos(5);
-
   @Override
   public String name() {
     return NAME;
@@ -136,7 +130,7 @@ public final class ElectionChecker implements Checker {
     for (Map.Entry<String, List<Integer>> answers : gaveUp.entrySet()) {
       long begin = history.timeNanos(answers.getValue().getFirst());
       long nanos = history.timeNanos(answers.getValue().getLast()) - begin;
-      if (nanos > longestLeaseNanos + LATEST_NANOS) {
+      if (nanos > longestLeaseNanos + BlockedNodes.GRACE_NANOS) {
         return "%sno candidate could replace the last leader for %s after %s, although all faults were healed and its lease is %s; this is inconclusive because each new cluster leader restarts the lease"
             .formatted(
                 answers.getKey().isEmpty() ? "" : answers.getKey() + ": ",

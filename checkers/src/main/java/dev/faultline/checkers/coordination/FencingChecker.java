@@ -38,6 +38,7 @@ public final class FencingChecker implements Checker {
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
     var reading = new Reading(recording.history());
+    reading.findings.addAll(BlockedNodes.find(recording.history(), Vocabulary.FENCED_LOCK));
     String missing = reading.writes == 0 ? "no fenced write ever succeeded" : null;
     String claim =
         "%s increased from holder to holder, and none of %s followed a write with a greater token; %s refused"

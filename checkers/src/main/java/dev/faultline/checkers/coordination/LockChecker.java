@@ -64,8 +64,8 @@ public final class LockChecker implements Checker {
   }
 
   /**
-   * Returns the first mutual exclusion violation of each lock and the first early lease expiry, in
-   * history order.
+   * Returns the first mutual exclusion violation of each lock and the first early lease expiry, and
+   * the {@link BlockedNodes}, in history order.
    */
   static List<Finding> violations(History history, HoldReader read, Vocabulary words) {
     LockExplainer explainer = new LockExplainer(new Witness(history), words);
@@ -78,6 +78,7 @@ public final class LockChecker implements Checker {
                 Overlap.atOneRevision(history, holds).map(twins -> explainer.twins(key, twins)))
             .ifPresent(findings::add));
     read.losses.stream().limit(isTimed ? 1 : 0).forEach(findings::add);
+    findings.addAll(BlockedNodes.find(history, words));
     findings.sort(Comparator.comparing(finding -> finding.events().getLast()));
     return findings;
   }

@@ -29,6 +29,9 @@ public record Vocabulary(String acquire, String write, String release) {
   /** The error code of a candidate that timed out and withdrew cleanly. */
   public static final String GAVE_UP = "gave-up";
 
+  /** The error code of an attempt that did not wait, and found the lock held. */
+  public static final String TAKEN = "taken";
+
   /** The error codes that mean that a lease no longer exists. */
   static final List<String> LEASE_IS_GONE = List.of("not-found", "lease-ended");
 

@@ -157,7 +157,7 @@ public final class ExclusiveResourceWorkload {
 
   /**
    * Returns the end of the final phase, in which one client per node competes for the lock or
-   * leadership {@code key} until it has changed hands.
+   * leadership {@code key} until each has held it once.
    *
    * <p>The main phase alone may end without any holder. A client whose response was lost holds the
    * resource without knowing it, and frequent elections keep extending its lease. This phase
@@ -165,11 +165,14 @@ public final class ExclusiveResourceWorkload {
    */
   private static Generator handover(
       ExclusiveResource resource, String key, int ttlSeconds, int nodes) {
-    return Generators.eachProcess(new ExclusiveResourceClient(resource, ttlSeconds, 0, key))
+    Generator once =
+        Generators.eachProcess(new ExclusiveResourceClient(resource, ttlSeconds, 0, key))
+            .limitOk(
+                1,
+                done ->
+                    done instanceof LockOperation.Release || done instanceof LockOperation.Resign);
+    return Generators.eachThread(once)
         .stagger(HANDOVER_RATE)
-        .limitOk(
-            2,
-            done -> done instanceof LockOperation.Release || done instanceof LockOperation.Resign)
         .onThreads(thread -> thread < nodes)
         .timeLimit(
             Duration.ofSeconds(Math.min(ttlSeconds + SECONDS_BEYOND_LEASE, MAX_HANDOVER_SECONDS)));

@@ -20,7 +20,7 @@ public sealed interface LockOperation extends Operation.Other {
   String STORE_KEY = "storeKey";
 
   /** The error code for a lock that another client holds. The failing client keeps its lease. */
-  String TAKEN = "taken";
+  String TAKEN = Vocabulary.TAKEN;
 
   /** The error code for a client whose lease no longer exists. */
   String LEASE_ENDED = "lease-ended";
