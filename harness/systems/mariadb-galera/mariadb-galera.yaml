@@ -20,3 +20,5 @@ jdbc:  # A COMMIT that the cluster rejects fails with SQLSTATE 40001, like a dea
   write: insert into kv values (:key, :value) on duplicate key update v = values(v)
   cas: update kv set v = :value where k = :key and v = :expected
   append: insert into kv values (:key, :value) on duplicate key update v = concat(v, ' ', values(v))
+  replica-position: show status like 'wsrep_last_committed'
+  replica-dump: select k, v from kv

@@ -61,6 +61,23 @@ public class ZooKeeperDriver implements LockDriver {
     }
   }
 
+  /** The position is the zxid of the last change of data. The server's own zxid also counts sessions. */
+  @Override
+  public Replica readReplica(InetSocketAddress node) throws Exception {
+    try (Znodes znodes = (Znodes) connect(node, Duration.ofSeconds(10))) {
+      Stat stat = new Stat();
+      List<String> names = znodes.server.getChildren("/", false, stat);
+      long position = stat.getPzxid();
+      Map<String, String> contents = new TreeMap<>();
+      for (String name : names) {
+        byte[] data = znodes.server.getData("/" + name, false, stat);
+        position = Math.max(position, stat.getMzxid());
+        contents.put(name, "version " + stat.getVersion() + ", value '" + (data == null ? "" : new String(data)) + "'");
+      }
+      return new Replica("0x" + Long.toHexString(position), contents);
+    }
+  }
+
   private record Znodes(ZooKeeper server, boolean syncs) implements VersionedStore {
     /** A slash in a key makes no other znode its parent, which would have to be there first. */
     private static String path(String key) {

@@ -9,6 +9,7 @@ import dev.faultline.checkers.kafka.LogAnomaly;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.replicas.ReplicaAnomaly;
 import dev.faultline.checkers.revisions.RevisionAnomaly;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.stats.StatsChecker;
@@ -27,6 +28,7 @@ final class KindTitles {
               Anomaly.values(),
               CoordinationAnomaly.values(),
               RevisionAnomaly.values(),
+              ReplicaAnomaly.values(),
               EventualAnomaly.values(),
               LogAnomaly.values(),
               LogsChecker.Trouble.values(),

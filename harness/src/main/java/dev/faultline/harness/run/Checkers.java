@@ -10,6 +10,7 @@ import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.replicas.ReplicaChecker;
 import dev.faultline.checkers.revisions.RevisionChecker;
 import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.checkers.stats.StatsChecker;
@@ -36,7 +37,11 @@ public final class Checkers {
 
   static List<Checker> ofEveryRun() {
     return List.of(
-        new AssertionsChecker(), new StatsChecker(), new RecoveryChecker(), new LogsChecker());
+        new AssertionsChecker(),
+        new StatsChecker(),
+        new RecoveryChecker(),
+        new LogsChecker(),
+        new ReplicaChecker());
   }
 
   public Map<String, String> descriptions() {
@@ -65,6 +70,9 @@ public final class Checkers {
         "recovery", "The cluster served requests again after all faults were healed (liveness).");
     descriptions.put(
         "logs", "No node crashed unexpectedly. Panics and stack traces in the logs are reported.");
+    descriptions.put(
+        ReplicaChecker.NAME,
+        "All nodes hold the same data after the run, and revisions never decrease.");
     return descriptions;
   }
 

@@ -7,10 +7,12 @@ import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.replicas.RevisionOrder;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.client.StoredOperation.Effect;
 import dev.faultline.workloads.coordination.LockOperation;
@@ -76,6 +78,7 @@ public final class EtcdClient implements Client {
             LockOperation.class,
             RevisionOperation.class,
             PollWatches.class,
+            ReadReplica.class,
             PaddedChange.class,
             EtcdOperation.class));
   }
@@ -103,6 +106,7 @@ public final class EtcdClient implements Client {
       case PaddedChange padded ->
           new EtcdRevisions(etcd).change(padded.change(), padded.paddingBytes());
       case PollWatches poll -> watches.poll(poll);
+      case ReadReplica(long revision) -> new EtcdRevisions(etcd).readReplica(revision);
       case EtcdOperation custom -> custom.perform(etcd);
       case Operation.Other other ->
           CompletableFuture.completedFuture(
@@ -233,6 +237,9 @@ public final class EtcdClient implements Client {
           Stream<Json> known =
               revisions.stream().map(of -> Json.of(of == OWN_REVISION ? revision : of));
           Json.Obj meta = new Json.Obj(Map.of("revision", Json.of(revision)));
+          if (puts.isEmpty() && transaction.serializableReads()) {
+            meta = meta.with(RevisionOrder.LOCAL, Json.of(true));
+          }
           return new Outcome.Ok(
               new Json.Array(values), meta.with("modRevision", new Json.Array(known.toList())));
         });

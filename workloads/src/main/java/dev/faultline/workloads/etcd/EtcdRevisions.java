@@ -8,6 +8,7 @@ import static dev.faultline.workloads.etcd.EtcdTransport.text;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.revisions.RevisionOperation;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
@@ -63,6 +64,32 @@ record EtcdRevisions(EtcdTransport etcd) {
           etcd.call(client -> client.getLeaseClient().revoke(lease))
               .thenApply(left -> done(operation.value(), left.getHeader().getRevision()));
     };
+  }
+
+  /**
+   * Reads all keys with their metadata. The read is linearizable, but the node serves it from its
+   * own store once that has caught up.
+   */
+  CompletionStage<Outcome> readReplica(long revision) {
+    ByteSequence all = ByteSequence.from(new byte[1]); // As a range end, this means "unbounded".
+    GetOption option = GetOption.builder().withRange(all).withRevision(revision).build();
+    return etcd.call(client -> client.getKVClient().get(all, option))
+        .thenApply(range -> {
+          Map<String, String> contents = new TreeMap<>();
+          range.getKvs().forEach(held -> contents.put(text(held.getKey()), describe(held)));
+          return ReadReplica.atRevision(range.getHeader().getRevision(), contents);
+        });
+  }
+
+  private static String describe(KeyValue held) {
+    return "revision %d, created %d, version %d, %svalue '%s' (%d bytes)"
+        .formatted(
+            held.getModRevision(),
+            held.getCreateRevision(),
+            held.getVersion(),
+            held.getLease() == 0 ? "" : "lease " + Long.toHexString(held.getLease()) + ", ",
+            text(held.getValue()).stripTrailing(),
+            held.getValue().size());
   }
 
   private static ByteSequence number(long number, int paddingBytes) {

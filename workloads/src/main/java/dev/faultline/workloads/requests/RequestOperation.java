@@ -4,6 +4,7 @@ import static dev.faultline.workloads.etcd.EtcdTransport.bytes;
 import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
 import dev.faultline.workloads.client.Outcome;
 import dev.faultline.workloads.etcd.CallFailure;
 import dev.faultline.workloads.etcd.ErrorTable;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request on a group of keys, executed through etcd's API.
@@ -75,13 +77,24 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
   @Override
   public CompletionStage<Outcome> perform(EtcdTransport etcd) {
     return etcd.call(this::ask)
-        .<Outcome>thenApply(answer -> new Outcome.Ok(answer, null))
+        .<Outcome>thenApply(answer -> new Outcome.Ok(answer, meta(answer)))
         .exceptionally(error -> {
           CallFailure failure = CallFailure.of(error);
           return ErrorTable.etcd().classify(failure).code().equals("not-found")
               ? new Outcome.Ok(RequestEvaluation.refusal(), null)
               : ErrorTable.etcd().outcome(this, failure);
         });
+  }
+
+  /**
+   * Repeats the response's revision as metadata, where it is compared with those of other groups.
+   * The model alone judges a transaction with only comparisons, which etcd evaluates locally.
+   */
+  private Json.@Nullable Obj meta(Json answer) {
+    return Members.member(answer, StoreModel.REVISION) instanceof Json.Int revision
+            && !request.onlyCompares()
+        ? NOTHING.with(StoreModel.REVISION, revision)
+        : null;
   }
 
   private CompletableFuture<Json> ask(Client client) {

@@ -2,6 +2,7 @@ package dev.faultline.workloads.requests;
 
 import dev.faultline.checkers.json.Json;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A request in the JSON form used in histories. Its first member gives its type: {@code put},
@@ -56,6 +57,20 @@ record StoreRequest(Json.Obj json) {
 
   List<StoreRequest> requests(String name) {
     return list(name).stream().map(StoreRequest::of).toList();
+  }
+
+  /** Returns whether this is a transaction without requests in either branch. */
+  boolean onlyCompares() {
+    return word().equals(IF) && list("then").isEmpty() && list("else").isEmpty();
+  }
+
+  /** Returns this request and all that are nested in it. */
+  Stream<StoreRequest> all() {
+    return Stream.concat(
+        Stream.of(this),
+        Stream.of("then", "else")
+            .flatMap(branch -> requests(branch).stream())
+            .flatMap(StoreRequest::all));
   }
 
   /**

@@ -141,7 +141,7 @@ class EtcdClientTest {
     assertThat(JsonWriter.toString(ok.value()))
         .isEqualTo("[[\"r\",\"x\",\"torn\"],[\"r\",\"y\",null]]");
     assertThat(JsonWriter.toString(Objects.requireNonNull(ok.meta())))
-        .isEqualTo("{\"revision\":2,\"modRevision\":[2,0]}");
+        .isEqualTo("{\"revision\":2,\"local\":true,\"modRevision\":[2,0]}");
   }
 
   @Test

@@ -106,6 +106,15 @@ public interface StoreDriver extends SystemDriver {
   }
 
   /**
+   * Reads the copy of the data that {@code node} itself holds, without asking other nodes. If this
+   * method is overridden, the replicas are compared after each run. The position and the contents
+   * need not be read atomically.
+   */
+  default Replica readReplica(InetSocketAddress node) throws Exception {
+    throw new UnsupportedOperationException("this driver does not read replicas");
+  }
+
+  /**
    * Removes all keys that begin with {@code prefix}. Overriding this method lets a run use a store
    * that also holds other people's keys.
    */

@@ -5,6 +5,7 @@ import dev.faultline.harness.system.blocking.BlockingClients;
 import dev.faultline.harness.system.blocking.Texts;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.coordination.LockOperation;
 import java.net.InetSocketAddress;
@@ -61,6 +62,9 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
     if (driver instanceof LockDriver locks) {
       all.add(locks.tokensGrow() ? LockOperation.class : LockOperation.Acquire.class);
     }
+    if (Leaders.hasOwn(driver, StoreDriver.class, "readReplica", InetSocketAddress.class)) {
+      all.add(ReadReplica.class);
+    }
     return all;
   }
 
@@ -74,6 +78,10 @@ final class StoreLibrary implements BlockingClients.Library<StoreLibrary.Connect
       throws Exception {
     if (operation instanceof LockOperation lock && locks != null) {
       return locks.perform(connection.node, lock, it -> perform(connection, it, gate), gate);
+    }
+    if (operation instanceof ReadReplica) {
+      Replica replica = driver.readReplica(connection.node);
+      return ReadReplica.atPosition(replica.position(), replica.contents());
     }
     StoreDriver.Store store = connection.store;
     if (store == null) {

@@ -14,6 +14,7 @@ import dev.faultline.harness.system.blocking.Texts;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.net.InetSocketAddress;
 import java.sql.Connection;
@@ -60,6 +61,7 @@ import org.jspecify.annotations.Nullable;
  * @param rolledBack the SQLSTATE prefixes that mean a COMMIT had no effect
  * @param leads a query for whether a node accepts writes; null if there is none
  * @param tables all tables that the statements create and use; empty if they are not declared
+ * @param replica the queries for comparing replicas; null if there are none
  */
 public record SqlDriver(
     Driver driver,
@@ -70,7 +72,8 @@ public record SqlDriver(
     Map<String, List<Statement>> own,
     List<String> rolledBack,
     @Nullable String leads,
-    List<String> tables)
+    List<String> tables,
+    @Nullable SqlReplica replica)
     implements SystemDriver {
 
   private static final List<String> FUNCTIONS = List.of("read", "write", "cas", "append");
@@ -177,6 +180,7 @@ public record SqlDriver(
     List<String> known =
         new ArrayList<>(List.of("url", "isolation", "prepare", "rolled-back", "leads", "tables"));
     known.addAll(FUNCTIONS);
+    known.addAll(SqlReplica.KEYS);
     YamlNode.Mapping keys = jdbc.mapping("'jdbc'", known);
     YamlNode.Text url =
         keys.required("url", "add the JDBC URL, for example  jdbc:postgresql://{client}/postgres");
@@ -199,7 +203,8 @@ public record SqlDriver(
         own,
         rolledBack.isEmpty() ? STANDARD_ROLLED_BACK : rolledBack,
         keys.text("leads").map(YamlNode.Text::value).orElse(null),
-        keys.list("tables").stream().map(YamlNode.Text::value).toList());
+        keys.list("tables").stream().map(YamlNode.Text::value).toList(),
+        SqlReplica.read(keys, url));
   }
 
   private static Map<String, List<Statement>> statementsOf(
@@ -228,7 +233,8 @@ public record SqlDriver(
         statementsOf(queries),
         rolledBack,
         leads,
-        List.of());
+        List.of(),
+        null);
   }
 
   private static @Nullable Integer isolation(YamlNode.Mapping keys) {
@@ -324,6 +330,9 @@ public record SqlDriver(
     if (statements.containsKey("read") && statements.containsKey("write")) {
       known.addAll(Texts.OPERATIONS);
     }
+    if (replica != null) {
+      known.add(ReadReplica.class);
+    }
     if (!statements.containsKey("cas")) {
       known.remove(Operation.CompareAndSet.class);
     }
@@ -410,6 +419,9 @@ public record SqlDriver(
     @Override
     public Outcome perform(Connection database, Operation operation, BlockingClients.Gate gate)
         throws SQLException {
+      if (operation instanceof ReadReplica && replica != null) {
+        return replica.readFrom(database);
+      }
       preparation.run(database, prepare);
       try {
         return transact(database, operation, gate);

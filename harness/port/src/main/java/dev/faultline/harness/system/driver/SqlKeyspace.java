@@ -68,7 +68,8 @@ record SqlKeyspace(
             custom,
             original.rolledBack(),
             original.leads(),
-            original.tables()),
+            original.tables(),
+            null),
         names,
         new SqlSchema(names.schema()),
         new SqlDriver.Preparation());

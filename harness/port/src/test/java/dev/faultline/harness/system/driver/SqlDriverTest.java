@@ -2,6 +2,7 @@ package dev.faultline.harness.system.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
@@ -16,6 +17,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.client.StoredOperation;
 import java.lang.reflect.Proxy;
 import java.net.InetAddress;
@@ -103,6 +105,29 @@ class SqlDriverTest {
       assertThat(invoke(open(clients), new Operation.Read("k")).equals(ok(Json.NULL)))
           .isEqualTo(isHarmless);
     }
+  }
+
+  private static final String REPLICA =
+      "  replica-position: select 'applied', count(*) from kv\n  replica-dump: select k, v from kv\n";
+
+  @Test
+  void aReplicaIsReadWithTheQueriesOfTheFile() throws Exception {
+    String file = FILE.replace(URL, "\"" + URL + ";INIT=set @node='{client}'\"") + REPLICA;
+    try (ClientFactory clients = system(file).clients(NODES, Duration.ofSeconds(30))) {
+      assertThat(clients.supports()).contains(ReadReplica.class);
+      invoke(open(clients), new Operation.Write("b", 7));
+      invoke(open(clients), new Operation.Write("a", 8));
+      assertThat(invoke(open(clients), new ReadReplica(ReadReplica.NEWEST)))
+          .isEqualTo(ReadReplica.atPosition("2", Map.of("a", "8", "b", "7")));
+    }
+  }
+
+  @Test
+  void aReplicaDumpNeedsAPositionAndOneUrlPerNode() {
+    assertThatThrownBy(() -> system(FILE + "  replica-dump: select 1\n"))
+        .hasMessageContaining("add both");
+    assertThatThrownBy(() -> system(FILE + REPLICA))
+        .hasMessageContaining("use {client} in the URL");
   }
 
   @Test
@@ -364,7 +389,8 @@ class SqlDriverTest {
             Map.of(),
             List.of("40", "23"),
             null,
-            List.of());
+            List.of(),
+            null);
     try (ClientFactory clients = sql.clients(NODES, Duration.ofSeconds(2))) {
       CompletionStage<Outcome> outcome = open(clients).invoke(new Operation.Write("k", 1));
       return outcome.toCompletableFuture().join();

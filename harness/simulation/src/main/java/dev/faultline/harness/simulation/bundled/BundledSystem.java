@@ -12,6 +12,7 @@ import dev.faultline.raft.server.ServerProtocol;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.etcd.EtcdClient;
 import java.io.IOException;
 import java.time.Duration;
@@ -138,7 +139,9 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
     return new ClientFactory() {
       @Override
       public Set<Class<? extends Operation>> supports() {
-        return EtcdClient.supports();
+        Set<Class<? extends Operation>> operations = EtcdClient.supports();
+        operations.remove(ReadReplica.class); // ComparedStores compares them continuously.
+        return operations;
       }
 
       @Override

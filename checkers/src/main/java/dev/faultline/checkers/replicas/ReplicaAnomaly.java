@@ -1,0 +1,24 @@
+package dev.faultline.checkers.replicas;
+
+import dev.faultline.checkers.Finding;
+
+/** The violations that {@link ReplicaChecker} reports. */
+public enum ReplicaAnomaly implements Finding.Kind {
+  /** Two nodes have different data at the same position. */
+  DIVERGED_CONTENTS("Replicas have different contents"),
+  /** Linearizable reads of an idle cluster keep returning different revisions. */
+  DIVERGED_REVISIONS("Replicas have different revisions"),
+  /** An operation returned a revision that was already used or superseded. */
+  DECREASED_REVISION("Revision went backwards");
+
+  private final String title;
+
+  ReplicaAnomaly(String title) {
+    this.title = title;
+  }
+
+  @Override
+  public String title() {
+    return title;
+  }
+}

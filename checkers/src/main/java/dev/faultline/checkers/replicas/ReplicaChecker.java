@@ -1,0 +1,198 @@
+package dev.faultline.checkers.replicas;
+
+import dev.faultline.checkers.About;
+import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Counted;
+import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Judgement;
+import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.Times;
+import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.replicas.ReplicaReport.Conflict;
+import dev.faultline.checkers.replicas.ReplicaReport.Divergence;
+import dev.faultline.checkers.replicas.ReplicaReport.Sample;
+import dev.faultline.checkers.replicas.RevisionOrder.Inversion;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Checks the {@link ReplicaReport} of a run and, for a store with revisions, the {@link
+ * RevisionOrder} of all operations. See the package documentation.
+ */
+public final class ReplicaChecker implements Checker {
+
+  public static final String NAME = "replicas";
+
+  private static final String NO_REPORT = "the history has no comparison of replicas";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  /** Returns whether {@code result} is this checker's result for a run without a comparison. */
+  public static boolean isEmpty(CheckResult result) {
+    return result.checker().equals(NAME) && result.summary().equals(NO_REPORT);
+  }
+
+  /**
+   * Returns whether {@code result} is this checker's, and reports only revisions out of order. Any
+   * stale read has that effect, so it adds nothing if the workload's checker has found a violation.
+   */
+  public static boolean isOnlyOutOfOrder(CheckResult result) {
+    return result.checker().equals(NAME)
+        && result.findings().stream().anyMatch(each -> each.is(ReplicaAnomaly.DECREASED_REVISION));
+  }
+
+  @Override
+  public CheckResult check(Recording recording, Budget budget) {
+    long startNanos = System.nanoTime();
+    History history = recording.history();
+    int event = history.size() - 1;
+    while (event >= 0
+        && !(history.process(event) == Event.NEMESIS
+            && history.f(event).equals(ReplicaReport.FUNCTION))) {
+      event--;
+    }
+    if (event < 0) {
+      return new Judgement(List.of(), "", NO_REPORT).by(NAME, startNanos);
+    }
+    ReplicaReport report = ReplicaReport.of(history.value(event));
+    Optional<Inversion> inversion =
+        report.hasRevisions() ? RevisionOrder.firstInversion(history) : Optional.empty();
+    Optional<Conflict> conflict = report.conflict();
+    List<Finding> findings =
+        conflict.isPresent()
+            ? List.of(diverged(history, event, report, conflict.get(), inversion))
+            : inversion.map(found -> decreased(history, found)).stream().toList();
+    return new Judgement(findings, summary(report), null)
+        .with("compared", report.agreeing())
+        .by(NAME, startNanos);
+  }
+
+  private static String summary(ReplicaReport report) {
+    long agreeing = report.agreeing();
+    if (agreeing < 2) {
+      return report.hasRevisions()
+          ? "revisions never decreased; no two nodes could be compared"
+          : "not compared, because no two nodes answered from the same position";
+    }
+    List<Sample> nodes = report.latest();
+    if (agreeing < nodes.size()) {
+      return "%d of %d nodes have the same data; the others were still changing or lagging"
+          .formatted(agreeing, nodes.size());
+    }
+    return "%d nodes have the same %s at %s"
+        .formatted(
+            agreeing,
+            Counted.of(nodes.getFirst().keys(), "key"),
+            position(report, nodes.getFirst()));
+  }
+
+  private static String position(ReplicaReport report, Sample sample) {
+    return (report.hasRevisions() ? "revision " : "position ") + sample.position();
+  }
+
+  private static Finding diverged(
+      History history,
+      int event,
+      ReplicaReport report,
+      Conflict conflict,
+      Optional<Inversion> inversion) {
+    Sample deviant = conflict.deviant();
+    Sample reference = conflict.reference();
+    boolean isSamePosition = deviant.position().equals(reference.position());
+    ReplicaAnomaly kind =
+        isSamePosition ? ReplicaAnomaly.DIVERGED_CONTENTS : ReplicaAnomaly.DIVERGED_REVISIONS;
+    String claim =
+        isSamePosition
+            ? "%s and %s both ended at %s"
+                .formatted(deviant.node(), reference.node(), position(report, deviant))
+            : "%s ended at %s, and %s at %s"
+                .formatted(
+                    deviant.node(),
+                    position(report, deviant),
+                    reference.node(),
+                    reference.position());
+    List<String> lines = new ArrayList<>();
+    for (Sample node : report.latest()) {
+      lines.add(
+          "%s: %s, %s, hash %s"
+              .formatted(
+                  node.node(),
+                  position(report, node),
+                  Counted.of(node.keys(), "key"),
+                  node.digest()));
+    }
+    About about = About.NOTHING.withNodes(deviant.node(), reference.node());
+    Divergence divergence = report.divergence().orElse(null);
+    if (divergence != null && !divergence.examples().isEmpty()) {
+      claim += "; " + describe(divergence);
+      about = divergence.revision() > 0 ? about.withRevisions(divergence.revision()) : about;
+      for (ReplicaReport.Difference each : divergence.examples()) {
+        lines.add("%s on %s: %s".formatted(each.key(), deviant.node(), each.deviant()));
+        lines.add("%s on %s: %s".formatted(each.key(), reference.node(), each.reference()));
+      }
+    }
+    inversion.ifPresent(first -> lines.add("first sign: " + describe(history, first)));
+    return new Witness(history)
+        .violation(
+            kind,
+            "",
+            claim,
+            inversion.map(Inversion::earlier).orElse(-1),
+            inversion.map(Inversion::later).orElse(event))
+        .with(about)
+        .withLines(lines);
+  }
+
+  private static String describe(Divergence divergence) {
+    String keys =
+        divergence.examples().getFirst().key()
+            + (divergence.keys() > 1
+                ? " and " + Counted.of(divergence.keys() - 1, "more key")
+                : "");
+    if (divergence.revision() == 0) {
+      return "they differ in " + keys;
+    }
+    return divergence.isFirst()
+        ? "they first differ at revision %d, in %s".formatted(divergence.revision(), keys)
+        : "they differ in %s at revision %d, the oldest that could be read"
+            .formatted(keys, divergence.revision());
+  }
+
+  private static Finding decreased(History history, Inversion inversion) {
+    return new Witness(history)
+        .violation(
+            ReplicaAnomaly.DECREASED_REVISION,
+            "",
+            describe(history, inversion),
+            inversion.earlier(),
+            inversion.later())
+        .with(
+            About.NOTHING.withRevisions(
+                RevisionOrder.revision(history, inversion.later()),
+                RevisionOrder.revision(history, inversion.earlier())));
+  }
+
+  private static String describe(History history, Inversion inversion) {
+    return "%s, after %s"
+        .formatted(describe(history, inversion.later()), describe(history, inversion.earlier()));
+  }
+
+  private static String describe(History history, int event) {
+    String node = history.node(event);
+    return "%s's %s%s returned revision %d at %s"
+        .formatted(
+            history.clientName(history.process(event)),
+            history.f(event),
+            node == null ? "" : " through " + node,
+            RevisionOrder.revision(history, event),
+            Times.moment(history.timeNanos(event)));
+  }
+}
