@@ -42,6 +42,15 @@ public interface Checker {
   CheckResult check(Recording recording, Budget budget);
 
   /**
+   * Returns {@code finding} with a {@linkplain Finding#withSymptom symptom} if {@code history}
+   * points to a known cause, and otherwise unchanged. A run passes the violations of its workload's
+   * checker and of the replica comparison through this method of the workload's checker.
+   */
+  default Finding classify(Finding finding, History history) {
+    return finding;
+  }
+
+  /**
    * Checks {@code recording}, and returns UNKNOWN instead of VALID if the clients {@linkplain
    * Observations observed too little} for a violation to be visible.
    */

@@ -112,6 +112,24 @@ public record Finding(
     return new Finding(severity, kind, claim, key, more, events, lines, impossibleEvent);
   }
 
+  /**
+   * Returns a copy with a more specific kind.
+   *
+   * @param symptom becomes {@link About#which}, and so a part of the finding's identifier
+   * @param remark appended to the claim
+   */
+  public Finding withSymptom(String symptom, String remark) {
+    return new Finding(
+        severity,
+        kind,
+        claim + remark,
+        key,
+        about.withWhich(symptom),
+        events,
+        lines,
+        impossibleEvent);
+  }
+
   /** Returns a copy whose {@code lines} are replaced by {@code evidence}. */
   public Finding withLines(List<String> evidence) {
     return new Finding(severity, kind, claim, key, about, events, evidence, impossibleEvent);

@@ -5,6 +5,7 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
+import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.checkers.logs.LogsChecker;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +34,10 @@ public record FindingKind(String checker, String violation) {
       List.of("logs", AssertionsChecker.NAME, CommandsChecker.NAME);
 
   /** Checkers that add a symptom, after a colon, to kinds that were released without one. */
-  private static final List<String> CHECKERS_WITH_SYMPTOMS = List.of("revisions");
+  private static final List<String> CHECKERS_WITH_SYMPTOMS =
+      List.of("revisions", "linearizable", "replicas");
+
+  private static final String EXITED = LogsChecker.Trouble.EXITED.word();
 
   /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
   private static final List<String> NAMED_BY_USERS =
@@ -42,7 +46,8 @@ public record FindingKind(String checker, String violation) {
   /** How the reason of a crash begins: with a Java class name, or with a preceding power loss. */
   private static final Pattern CRASH_REASON =
       Pattern.compile(
-          "(?:[\\w#$]+\\.)*[A-Z][\\w#$]*(?:Exception|Error)\\b|(?:[\\w#]+\\.)+[A-Z]|it had lost its power");
+          "(?:[\\w#$]+\\.)*[A-Z][\\w#$]*(?:Exception|Error)\\b|(?:[\\w#]+\\.)+[A-Z]|it had lost its power|"
+              + CrashMessage.PREFIX);
 
   private static final Pattern NUMBER = Pattern.compile("\\d[\\d,.]*( (ns|us|ms|s|min))?");
   private static final Pattern NAME_OR_VALUE = Pattern.compile("\\b([a-z]#|null\\b)");
@@ -119,12 +124,21 @@ public record FindingKind(String checker, String violation) {
   /**
    * Reports whether {@code other} may be the same bug, even if its kind differs. One bug can appear
    * to clients in many ways, such as a stale read or a lost write, so any two kinds of one checker
-   * resemble each other. Crashes, assertions and test commands are more specific, and must match
-   * exactly.
+   * resemble each other, unless their symptoms point to different causes. Crashes, assertions and
+   * test commands are more specific, and must match exactly.
    */
   public boolean resembles(FindingKind other) {
     return checker.equals(other.checker)
-        && (!QUOTING_CHECKERS.contains(checker) || violation.equals(other.violation));
+        && symptom().equals(other.symptom())
+        && (!QUOTING_CHECKERS.contains(checker)
+            || violation.equals(other.violation)
+            || broaderViolations().contains(other.violation)
+            || other.broaderViolations().contains(violation));
+  }
+
+  private String symptom() {
+    String[] parts = violation.split(": ", 2);
+    return parts.length == 2 && CHECKERS_WITH_SYMPTOMS.contains(checker) ? parts[1] : "";
   }
 
   /**
@@ -149,6 +163,9 @@ public record FindingKind(String checker, String violation) {
   /** Returns the kinds under which this one was reported before its symptom was distinguished. */
   private List<String> broaderViolations() {
     String[] parts = violation.split(": ", 2);
+    if (checker.equals("logs") && violation.startsWith(EXITED + ": " + CrashMessage.PREFIX)) {
+      return List.of(EXITED, EXITED + ": it had lost its power before");
+    }
     if (checker.equals("revisions") && violation.startsWith("missed-change: deletion")) {
       return List.of(parts[0], "torn-write"); // The same write may have set other keys.
     }
@@ -179,7 +196,7 @@ public record FindingKind(String checker, String violation) {
    * Crashes and invariant violations are stored as one kind; only the reason distinguishes them.
    */
   private boolean isInvariantViolation() {
-    String exited = LogsChecker.Trouble.EXITED.word() + ": ";
+    String exited = EXITED + ": ";
     return checker.equals("logs")
         && violation.startsWith(exited)
         && !CRASH_REASON.matcher(violation.substring(exited.length())).lookingAt();

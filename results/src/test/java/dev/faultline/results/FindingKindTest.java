@@ -34,6 +34,37 @@ class FindingKindTest {
   }
 
   @Test
+  void aMoreSpecificKindKeepsItsReleasedNameAsAnAlias() {
+    assertThat(
+            FindingKind.parse("revisions: missed-change: compacted without cancellation")
+                .earlierViolations())
+        .contains("missed-change");
+    assertThat(
+            FindingKind.parse("revisions: missed-change: deletion at the compaction revision")
+                .earlierViolations())
+        .contains("missed-change", "torn-write");
+    assertThat(
+            FindingKind.parse("linearizable: no-order: after a rejected transaction")
+                .earlierViolations())
+        .contains("no-order");
+    FindingKind panic = exit("logged panic: page # already freed");
+    assertThat(panic.earlierViolations())
+        .contains("exited unasked", "exited unasked: it had lost its power before");
+    assertThat(panic.title()).isEqualTo("Node crashed: logged panic: page # already freed");
+  }
+
+  @Test
+  void findingsWithDifferentSymptomsAreDifferentBugs() {
+    FindingKind known = FindingKind.parse("linearizable: no-order: after a rejected transaction");
+    assertThat(known.resembles(FindingKind.parse("linearizable: no-order"))).isFalse();
+    assertThat(FindingKind.parse("linearizable: no-order").resembles(known)).isFalse();
+    assertThat(exit("logged panic: a").resembles(exit("logged panic: b"))).isFalse();
+    assertThat(exit("").resembles(exit("logged panic: b")))
+        .as("stored by an earlier release")
+        .isTrue();
+  }
+
+  @Test
   void crashesAreDistinguishedByTheirMessages() {
     FindingKind disk = exit("java.io.IOException: no space for entry 17 at n1");
     assertThat(disk.violation())

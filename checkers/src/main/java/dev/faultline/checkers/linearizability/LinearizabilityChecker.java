@@ -13,6 +13,7 @@ import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
+import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -42,6 +43,8 @@ public final class LinearizabilityChecker implements Checker {
   /** A monotonic clock, in nanoseconds. */
   final LongSupplier clock;
 
+  private final BiFunction<Finding, History, Finding> classifier;
+
   /** Creates a checker that uses {@code model} as the sequential specification. */
   public LinearizabilityChecker(Model<?> model) {
     this(
@@ -50,7 +53,8 @@ public final class LinearizabilityChecker implements Checker {
         CheckProgress.SILENT,
         false,
         Runtime.getRuntime().availableProcessors(),
-        System::nanoTime);
+        System::nanoTime,
+        (finding, unused) -> finding);
   }
 
   private LinearizabilityChecker(
@@ -59,7 +63,9 @@ public final class LinearizabilityChecker implements Checker {
       CheckProgress progress,
       boolean order,
       int threads,
-      LongSupplier clock) {
+      LongSupplier clock,
+      BiFunction<Finding, History, Finding> classifier) {
+    this.classifier = classifier;
     this.model = model;
     this.keys = keys;
     this.progress = progress;
@@ -71,12 +77,12 @@ public final class LinearizabilityChecker implements Checker {
   /** Returns a copy of this checker that checks only the given keys. */
   public LinearizabilityChecker onlyKeys(Set<String> only) {
     Set<String> wanted = Collections.unmodifiableSet(new LinkedHashSet<>(only));
-    return new LinearizabilityChecker(model, wanted, progress, order, threads, clock);
+    return new LinearizabilityChecker(model, wanted, progress, order, threads, clock, classifier);
   }
 
   /** Returns a copy of this checker that reports its progress to {@code listener}. */
   public LinearizabilityChecker reportingTo(CheckProgress listener) {
-    return new LinearizabilityChecker(model, keys, listener, order, threads, clock);
+    return new LinearizabilityChecker(model, keys, listener, order, threads, clock, classifier);
   }
 
   /**
@@ -85,7 +91,7 @@ public final class LinearizabilityChecker implements Checker {
    * linearization order. Indeterminate operations that the linearization does not need are omitted.
    */
   public LinearizabilityChecker withOrder() {
-    return new LinearizabilityChecker(model, keys, progress, true, threads, clock);
+    return new LinearizabilityChecker(model, keys, progress, true, threads, clock, classifier);
   }
 
   /**
@@ -98,7 +104,7 @@ public final class LinearizabilityChecker implements Checker {
     if (maxThreads < 1) {
       throw new IllegalArgumentException("threads must be at least 1, not " + maxThreads);
     }
-    return new LinearizabilityChecker(model, keys, progress, order, maxThreads, clock);
+    return new LinearizabilityChecker(model, keys, progress, order, maxThreads, clock, classifier);
   }
 
   /**
@@ -108,13 +114,23 @@ public final class LinearizabilityChecker implements Checker {
     return this;
   }
 
+  /** Returns a copy of this checker that implements {@link #classify} with {@code other}. */
+  public LinearizabilityChecker classifiedBy(BiFunction<Finding, History, Finding> other) {
+    return new LinearizabilityChecker(model, keys, progress, order, threads, clock, other);
+  }
+
+  @Override
+  public Finding classify(Finding finding, History history) {
+    return classifier.apply(finding, history);
+  }
+
   /** Returns whether this checker outputs linearizations. */
   public boolean showsOrder() {
     return order;
   }
 
   LinearizabilityChecker withClock(LongSupplier other) {
-    return new LinearizabilityChecker(model, keys, progress, order, threads, other);
+    return new LinearizabilityChecker(model, keys, progress, order, threads, other, classifier);
   }
 
   /** Returns the kinds of finding that this checker reports. */

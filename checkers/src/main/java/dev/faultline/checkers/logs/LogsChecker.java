@@ -157,7 +157,8 @@ public final class LogsChecker implements Checker {
     String recorded = Members.text(phase.value(), "node");
     String node = recorded.isEmpty() ? "?" : recorded;
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
-    String reason = Members.text(phase.value(), "reason");
+    String recordedReason = Members.text(phase.value(), "reason");
+    String reason = recordedReason.isEmpty() ? loggedReason(logs, node) : recordedReason;
     // The node that detects an invariant violation need not have caused it, so it is not named.
     boolean hasDetails = phase.value().members().get(Phase.ABOUT) instanceof Json.Obj;
     String claim =
@@ -181,8 +182,20 @@ public final class LogsChecker implements Checker {
         .with(
             hasDetails
                 ? About.of(Members.member(phase.value(), Phase.ABOUT))
-                : About.NOTHING.withWhich(reason).withNodes(node))
+                : About.NOTHING.withWhich(CrashMessage.identifyingPart(reason)).withNodes(node))
         .withImpossibleEvent(phase.event());
+  }
+
+  private static String loggedReason(@Nullable Path logs, String node) {
+    try {
+      List<Path> files = LogFiles.in(logs == null ? null : logs.resolve(node), "*.log");
+      return files.stream()
+          .map(file -> CrashMessage.appendTo("", file))
+          .filter(reason -> !reason.isEmpty())
+          .reduce("", (earlier, later) -> later);
+    } catch (IOException unused) {
+      return "";
+    }
   }
 
   private static List<String> lastLines(@Nullable Path logs, String node) {

@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Script;
-import dev.faultline.checkers.history.Event;
-import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.HistoryBuilder;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -38,25 +35,8 @@ class WatchSymptomTest {
     script.did(7, RevisionChecker.POLL_WATCHES, "null", json(segment));
   }
 
-  /** Checks the history as if all clients used the node n1. */
   private CheckResult check() {
-    History history = script.history();
-    HistoryBuilder onNode = new HistoryBuilder();
-    for (int i = 0; i < history.size(); i++) {
-      Event e = history.event(i);
-      onNode.append(
-          new Event(
-              e.timeNanos(),
-              e.process(),
-              e.type(),
-              e.f(),
-              e.key(),
-              e.value(),
-              "n1",
-              e.error(),
-              e.meta()));
-    }
-    return RevisionChecker.whereDeletionsFind().check(onNode.build(), Budget.standard());
+    return RevisionChecker.whereDeletionsFind().check(script.history(), Budget.standard());
   }
 
   private List<String> kinds() {

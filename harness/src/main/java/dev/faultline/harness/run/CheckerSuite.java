@@ -3,6 +3,7 @@ package dev.faultline.harness.run;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
@@ -12,7 +13,9 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.replicas.ReplicaChecker;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,20 +37,57 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
   static CheckerSuite ofMany(Checker promise, Duration checkTime) {
     return new CheckerSuite(
         promise,
-        List.of(new AssertionsChecker(), new RecoveryChecker(), new LogsChecker()),
+        List.of(
+            new AssertionsChecker(),
+            new RecoveryChecker(),
+            new LogsChecker(),
+            new ReplicaChecker()),
         checkTime);
   }
 
   /**
-   * Runs all checkers and returns their results. The result of the assertions checker is omitted if
-   * the run had no assertions.
+   * Runs all checkers and returns their results. Those of the assertions and replicas checkers are
+   * omitted if they had nothing to check, or nothing to add.
    */
   public List<CheckResult> check(Recording recording) {
     Budget budget = new Budget(checkTime, Budget.standard().memoryBytes());
-    return Stream.concat(Stream.of(promise), others.stream())
-        .map(checker -> checker.checkWithEvidence(recording, budget))
+    CheckResult main = classified(promise.checkWithEvidence(recording, budget), recording);
+    boolean isRefuted = main.verdict() instanceof Verdict.Invalid;
+    return Stream.concat(
+            Stream.of(main),
+            others.stream()
+                .map(checker -> checker.checkWithEvidence(recording, budget))
+                .filter(result -> !ReplicaChecker.isEmpty(result))
+                .filter(result -> !(isRefuted && ReplicaChecker.isOnlyOutOfOrder(result)))
+                .map(result ->
+                    result.checker().equals(ReplicaChecker.NAME)
+                        ? classified(result, recording)
+                        : result))
         .filter(result -> !AssertionsChecker.isEmpty(result))
         .toList();
+  }
+
+  /**
+   * Adds the symptoms that the workload's checker recognizes to the violations in {@code result}.
+   */
+  private CheckResult classified(CheckResult result, Recording recording) {
+    String summary = result.summary();
+    List<Finding> findings = new ArrayList<>();
+    for (Finding finding : result.findings()) {
+      boolean isViolation = finding.severity() == Finding.Severity.VIOLATION;
+      findings.add(isViolation ? promise.classify(finding, recording.history()) : finding);
+      if (findings.size() == 1) {
+        summary = summary.replace(finding.claim(), findings.getFirst().claim());
+      }
+    }
+    return new CheckResult(
+        result.checker(),
+        result.verdict(),
+        summary,
+        findings,
+        result.details(),
+        result.elapsedNanos(),
+        result.peakBytes());
   }
 
   /**

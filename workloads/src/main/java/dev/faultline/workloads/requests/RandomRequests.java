@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
  * Generates random requests for one group of keys. It uses few keys, values, leases and revisions,
  * so that requests conflict often.
  *
+ * @param excluded the types of request that are never made
  * @param leases the IDs of the leases that the group's clients hold
  * @param mortal the ID of the short lease, until its key is put; otherwise 0
  * @param revisions recent revisions that the store has reported, newest last
@@ -26,7 +28,13 @@ import java.util.random.RandomGenerator;
  *     since
  */
 record RandomRequests(
-    String group, List<Long> leases, long mortal, List<Long> revisions, int left, int lost)
+    String group,
+    Set<RequestType> excluded,
+    List<Long> leases,
+    long mortal,
+    List<Long> revisions,
+    int left,
+    int lost)
     implements Supply {
 
   private static final int REQUESTS = 60;
@@ -48,8 +56,8 @@ record RandomRequests(
   private static final List<String> COMPARED = List.of("value", "version", "created", "modified");
   private static final List<String> SIGNS = List.of("=", "=", "!", "<", ">");
 
-  static RandomRequests of(String group) {
-    return new RandomRequests(group, List.of(), 0, List.of(), REQUESTS, 0);
+  static RandomRequests of(String group, Set<RequestType> excluded) {
+    return new RandomRequests(group, excluded, List.of(), 0, List.of(), REQUESTS, 0);
   }
 
   @Override
@@ -62,10 +70,10 @@ record RandomRequests(
     return new Draw(
         new RequestOperation(
             group,
-            left == SHORT_LEASE_AT
+            left == SHORT_LEASE_AT && !excluded.contains(RequestType.LEASE)
                 ? grant(SHORT_SECONDS)
-                : mortal != 0 ? putMortal() : request(context.random())),
-        new RandomRequests(group, leases, 0, revisions, left - 1, lost));
+                : mortal != 0 ? putMortal() : allowedRequest(context.random())),
+        new RandomRequests(group, excluded, leases, 0, revisions, left - 1, lost));
   }
 
   @Override
@@ -76,7 +84,8 @@ record RandomRequests(
     }
     if (!(completed.outcome() instanceof Outcome.Ok(Json.Obj answer, var unused))) {
       boolean mayHappen = completed.outcome() instanceof Outcome.Info && !request.has("get");
-      return new RandomRequests(group, leases, mortal, revisions, left, lost + (mayHappen ? 1 : 0));
+      return new RandomRequests(
+          group, excluded, leases, mortal, revisions, left, lost + (mayHappen ? 1 : 0));
     }
     List<Long> last = new ArrayList<>(leases);
     List<Long> known = new ArrayList<>(revisions);
@@ -95,11 +104,22 @@ record RandomRequests(
     }
     return new RandomRequests(
         group,
+        excluded,
         List.copyOf(last),
         ending,
         List.copyOf(known.subList(Math.max(0, known.size() - REVISIONS), known.size())),
         left,
         lost);
+  }
+
+  /** Draws requests until one is allowed. That ends soon, because puts cannot be excluded. */
+  private StoreRequest allowedRequest(RandomGenerator random) {
+    while (true) {
+      StoreRequest request = request(random);
+      if (excluded.stream().noneMatch(type -> type.occursIn(request))) {
+        return request;
+      }
+    }
   }
 
   private StoreRequest request(RandomGenerator random) {

@@ -11,23 +11,35 @@ import dev.faultline.workloads.etcd.EtcdOperation;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Generators;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** A workload of random requests that cover etcd's key, lease and transaction API. */
-public record RequestsWorkload() implements Workload {
+public final class RequestsWorkload implements Workload {
 
   /** The factory of the {@code requests} workload. */
   public static final WorkloadFactory FACTORY =
       new WorkloadFactory(
           "requests",
           "Send random key, lease and transaction requests of the etcd API. Checks the responses against a model of etcd.",
-          List.of(),
-          unused -> new RequestsWorkload());
+          List.of(RequestType.EXCLUDED),
+          chosen -> new RequestsWorkload(chosen.of(RequestType.EXCLUDED)));
 
   /** With more clients, there would be too many possible orders to check. */
   private static final int CLIENTS_PER_GROUP = 3;
+
+  private final Set<RequestType> excluded;
+
+  /** Creates the workload with all types of request. */
+  public RequestsWorkload() {
+    this(EnumSet.noneOf(RequestType.class));
+  }
+
+  private RequestsWorkload(Set<RequestType> excluded) {
+    this.excluded = excluded;
+  }
 
   @Override
   public String name() {
@@ -51,14 +63,15 @@ public record RequestsWorkload() implements Workload {
 
   @Override
   public Checker checker() {
-    return new LinearizabilityChecker(new StoreModel().asModel());
+    return new LinearizabilityChecker(new StoreModel().asModel())
+        .classifiedBy(RequestSymptoms::classify);
   }
 
   @Override
   public Generator mainPhase(List<String> nodes, int concurrency) {
     return Generators.perKey(
         Math.ceilDiv(concurrency, CLIENTS_PER_GROUP),
-        (number, unused) -> RandomRequests.of("r" + number));
+        (number, unused) -> RandomRequests.of("r" + number, excluded));
   }
 
   @Override

@@ -1,0 +1,121 @@
+package dev.faultline.checkers.logs;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Extracts the reason of a crash from the end of a node's log, so that different panics are
+ * different kinds of finding. The parts that vary between runs are replaced by {@code #}.
+ */
+public final class CrashMessage {
+
+  /** Precedes the message in the reason of an exit and in the kind of its finding. */
+  public static final String PREFIX = "logged ";
+
+  private static final int TAIL_BYTES = 256 << 10;
+  private static final int MAX_LENGTH = 140;
+
+  /** A fatal message that is followed by more lines than this did not end the process. */
+  private static final int MAX_LINES_AFTER_FATAL = 50;
+
+  /** The last words of Go, Rust, Java and C runtimes. A long stack dump may follow. */
+  private static final Pattern PANIC =
+      Pattern.compile(
+          "^(panic: .*|fatal error: .*|terminate called .*)"
+              + "|^thread '.*'.* (panicked at .*)"
+              + "|^Exception in thread \"main\" (.*)"
+              + "|(Assertion [`'].*' failed)");
+
+  /** Fatal messages of zap, of etcd's older logger, and of loggers that name the level. */
+  private static final Pattern FATAL =
+      Pattern.compile(
+          "\"level\":\"fatal\".*?\"msg\":\"(.*?)\"(?:.*?\"error\":\"((?:[^\"\\\\]|\\\\.)*)\")?"
+              + "| C \\| (.*)"
+              + "|(?<![\\w-])((?:FATAL|PANIC)\\b.*)");
+
+  /** A line of a Go stack trace that names a function outside the runtime. */
+  private static final Pattern GO_FUNCTION =
+      Pattern.compile("(?!runtime[./]|panic\\()(?:\\S*/)?(\\w\\S*\\.\\S+)\\(.*\\)");
+
+  /** Absolute paths, addresses and identifiers in hexadecimal, and numbers. */
+  private static final Pattern VARYING =
+      Pattern.compile(
+          "(?<![\\w.])/[^\\s:,\"')]+|\\b0x\\p{XDigit}+|\\b(?=[a-f]*\\d)[0-9a-f]{4,}\\b|\\d+");
+
+  private CrashMessage() {}
+
+  /** Returns the message at the end of {@code log}; empty if it has none or cannot be read. */
+  public static Optional<String> in(Path log) {
+    try (InputStream in = Files.newInputStream(log)) {
+      in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES));
+      return in(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
+    } catch (IOException unused) {
+      return Optional.empty();
+    }
+  }
+
+  static Optional<String> in(List<String> lines) {
+    for (int i = lines.size() - 1; i >= 0; i--) {
+      Matcher panic = PANIC.matcher(lines.get(i));
+      if (panic.find()) {
+        String message = groups(panic).replace(" [recovered]", "");
+        // All nil dereferences have the same message.
+        return Optional.of(
+            normalize(message)
+                + (message.contains("runtime error")
+                    ? function(lines.subList(i, lines.size()))
+                    : ""));
+      }
+      Matcher fatal = FATAL.matcher(lines.get(i));
+      if (lines.size() - i <= MAX_LINES_AFTER_FATAL && fatal.find()) {
+        return Optional.of(normalize(groups(fatal)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String groups(Matcher match) {
+    StringBuilder text = new StringBuilder();
+    for (int group = 1; group <= match.groupCount(); group++) {
+      if (match.group(group) != null) {
+        text.append(text.isEmpty() ? "" : ": ").append(match.group(group));
+      }
+    }
+    return text.toString();
+  }
+
+  private static String function(List<String> trace) {
+    return trace.stream()
+        .map(GO_FUNCTION::matcher)
+        .filter(Matcher::matches)
+        .findFirst()
+        .map(match -> " in " + match.group(1))
+        .orElse("");
+  }
+
+  /** Also avoids ", but ", which marks the violation of an invariant. */
+  private static String normalize(String message) {
+    String text = VARYING.matcher(message).replaceAll("#").replace(", but ", " but ").strip();
+    return text.substring(0, Math.min(text.length(), MAX_LENGTH));
+  }
+
+  /** Returns {@code reason}, which may be empty, followed by the message in {@code log}, if any. */
+  public static String appendTo(String reason, Path log) {
+    return in(log)
+        .map(message -> (reason.isEmpty() ? "" : reason + "; ") + PREFIX + message)
+        .orElse(reason);
+  }
+
+  /** Returns the part of {@code reason} that {@link #appendTo} added, or else all of it. */
+  static String identifyingPart(String reason) {
+    int start = reason.indexOf("; " + PREFIX);
+    return start < 0 || reason.startsWith(PREFIX) ? reason : reason.substring(start + 2);
+  }
+}

@@ -1,0 +1,75 @@
+package dev.faultline.checkers.logs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.Script;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CrashMessageTest {
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '~',
+      value = {
+        "panic: tocommit(12) is out of range [lastIndex(11)] => panic: tocommit(#) is out of range [lastIndex(#)]",
+        "panic: member 8e9e05c52164694d not found [recovered] => panic: member # not found",
+        "panic: want 3, but got 4 => panic: want # but got #",
+        "fatal error: concurrent map writes => fatal error: concurrent map writes",
+        "{\"level\":\"fatal\",\"ts\":\"1\",\"msg\":\"failed to open WAL\",\"error\":\"open /tmp/a1/0.wal: bad crc\"} => failed to open WAL: open #: bad crc",
+        "2026-01-01 10:00:00.1 C | etcdserver: read wal error => etcdserver: read wal error",
+        "thread 'main' panicked at src/log.rs:40:9: => panicked at src/log.rs:#:#:",
+        "kv: log.c:7: append: Assertion `n > 0' failed. => Assertion `n > #' failed",
+        "Exception in thread \"main\" java.io.IOException: no entry 7 => java.io.IOException: no entry #"
+      })
+  void theMessageLosesWhatVariesBetweenRuns(String line, String message) {
+    assertThat(CrashMessage.in(List.of("starting", line, "", "goroutine 1 [running]:")))
+        .contains(message);
+  }
+
+  @Test
+  void aRuntimeErrorIsNamedAfterItsFunction() {
+    assertThat(
+            CrashMessage.in(
+                List.of(
+                    "panic: runtime error: invalid memory address or nil pointer dereference",
+                    "goroutine 90 [running]:",
+                    "runtime.gopanic({0xe1, 0x2})",
+                    "\t/usr/lib/go/src/runtime/panic.go:884 +0x212",
+                    "go.etcd.io/bbolt.(*Tx).page(0x0, 0x3)")))
+        .contains(
+            "panic: runtime error: invalid memory address or nil pointer dereference in bbolt.(*Tx).page");
+  }
+
+  @Test
+  void aFatalMessageThatTheNodeSurvivedIsNotTheReason() {
+    List<String> lines = new ArrayList<>(List.of("FATAL: the database system is starting up"));
+    lines.addAll(Collections.nCopies(60, "LOG: checkpoint"));
+    assertThat(CrashMessage.in(lines)).isEmpty();
+  }
+
+  @Test
+  void aPanicIsTheSameFindingWithAndWithoutAPowerLoss(@TempDir Path logs) throws IOException {
+    Path log = Files.createDirectory(logs.resolve("n1")).resolve("node.log");
+    Files.writeString(log, "panic: page 12 already freed\n");
+    for (String reason : List.of("", CrashMessage.appendTo("it had lost its power before", log))) {
+      String exit =
+          "{\"phase\":\"exited\",\"node\":\"n1\",\"code\":2,\"reason\":\"" + reason + "\"}";
+      Recording recording = new Recording(new Script().nemesis("phase", exit).history(), logs);
+      Finding crash = new LogsChecker().check(recording, Budget.standard()).violations().getFirst();
+      assertThat(crash.about().which()).isEqualTo("logged panic: page # already freed");
+    }
+  }
+}

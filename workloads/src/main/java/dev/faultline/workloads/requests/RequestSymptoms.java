@@ -1,0 +1,119 @@
+package dev.faultline.workloads.requests;
+
+import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.Members;
+import dev.faultline.checkers.replicas.RevisionOrder;
+import dev.faultline.checkers.replicas.RevisionOrder.Inversion;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Gives the findings of two known etcd bugs their own kinds, so that they do not hide new ones.
+ * Both are described in {@code docs/findings}. The names are part of the findings' identifiers.
+ */
+final class RequestSymptoms {
+
+  private static final String COMPARE_ONLY = "stale transaction with only comparisons";
+  private static final String REJECTED = "after a rejected transaction";
+
+  /**
+   * A node that has missed a write returns lower revisions from then on. Concurrent requests can
+   * hide that for a while, but hardly for this many of its responses.
+   */
+  private static final int MAX_RESPONSES_UNTIL_NOTICED = 30;
+
+  private RequestSymptoms() {}
+
+  /** Returns {@code finding} with its symptom, or unchanged if it shows neither. */
+  static Finding classify(Finding finding, History history) {
+    if (finding.events().stream().anyMatch(event -> isStaleComparison(history, event))) {
+      return finding.withSymptom(
+          COMPARE_ONLY, "; a transaction with only comparisons returned an outdated revision");
+    }
+    Optional<Inversion> inversion = RevisionOrder.firstInversion(history);
+    int end = finding.events().isEmpty() ? 0 : finding.events().getLast();
+    for (int i = 0; i < end; i++) {
+      if (history.type(i) == EventType.INVOKE && mayBeRejectedLocally(history, i)) {
+        int transaction = i;
+        boolean isInGroup = isRejected(history, i) && Objects.equals(finding.key(), history.key(i));
+        if (isInGroup
+            || inversion.filter(found -> follows(history, found, transaction)).isPresent()) {
+          return finding.withSymptom(
+              REJECTED,
+              "; earlier, %s received transaction #%d, which writes and reads a compacted revision"
+                  .formatted(history.node(i), i));
+        }
+      }
+    }
+    return finding;
+  }
+
+  private static Optional<StoreRequest> transaction(History history, int invocation) {
+    return history.f(invocation).equals("txn")
+            && history.value(invocation) instanceof Json.Obj request
+            && request.members().containsKey(StoreRequest.IF)
+        ? Optional.of(new StoreRequest(request))
+        : Optional.empty();
+  }
+
+  private static boolean isStaleComparison(History history, int event) {
+    if (history.type(event) != EventType.OK) {
+      return false;
+    }
+    int invocation = history.counterpart(event);
+    return transaction(history, invocation).filter(StoreRequest::onlyCompares).isPresent()
+        && IntStream.range(0, invocation)
+            .anyMatch(before -> revision(history, before) > revision(history, event));
+  }
+
+  private static long revision(History history, int event) {
+    return history.type(event) == EventType.OK
+            && Members.member(history.value(event), StoreModel.REVISION)
+                instanceof Json.Int(long at)
+        ? at
+        : 0;
+  }
+
+  /**
+   * Returns whether the invocation is a transaction that writes and reads a past revision, and that
+   * was rejected for that revision or got no response.
+   */
+  private static boolean mayBeRejectedLocally(History history, int invocation) {
+    int completion = history.counterpart(invocation);
+    return (completion < 0
+            || history.type(completion) == EventType.INFO
+            || isRejected(history, invocation))
+        && transaction(history, invocation)
+            .filter(RequestType.PAST_READ::occursIn)
+            .filter(request ->
+                request
+                    .all()
+                    .anyMatch(each -> each.has(StoreRequest.PUT) || each.has(StoreRequest.DELETE)))
+            .isPresent();
+  }
+
+  private static boolean isRejected(History history, int invocation) {
+    int completion = history.counterpart(invocation);
+    OperationError error = completion < 0 ? null : history.error(completion);
+    return error != null && error.code().equals("out-of-range");
+  }
+
+  /** Returns whether {@code inversion} involves the transaction's node, and comes soon after it. */
+  private static boolean follows(History history, Inversion inversion, int transaction) {
+    String node = history.node(transaction);
+    return inversion.later() > transaction
+        && IntStream.of(inversion.earlier(), inversion.later())
+            .anyMatch(event -> Objects.equals(node, history.node(event)))
+        && IntStream.range(transaction, inversion.later())
+                .filter(event ->
+                    history.type(event) == EventType.OK
+                        && Objects.equals(node, history.node(event)))
+                .count()
+            <= MAX_RESPONSES_UNTIL_NOTICED;
+  }
+}

@@ -1,0 +1,43 @@
+package dev.faultline.workloads.requests;
+
+import dev.faultline.workloads.Option;
+import java.util.Set;
+
+/** A type of request that a run can leave out, for example to avoid a known bug. */
+enum RequestType {
+  DELETE,
+  /** Grants, renewals and revocations, and therefore also keys with leases. */
+  LEASE,
+  COMPACT,
+  TXN,
+  /** A transaction within a transaction. */
+  NESTED_TXN,
+  /** A transaction with comparisons, but no requests in either branch. */
+  COMPARE_ONLY_TXN,
+  /** A read of a past revision, on its own or in a transaction. */
+  PAST_READ,
+  /** A transaction that reads a past revision. */
+  PAST_READ_IN_TXN;
+
+  static final Option<Set<RequestType>> EXCLUDED =
+      Option.subset(
+          "exclude-requests",
+          RequestType.class,
+          "none",
+          "Request types to leave out: any of delete, lease, compact, txn, nested-txn, compare-only-txn, past-read and past-read-in-txn.",
+          "only the workload requests has request types");
+
+  /** Returns whether {@code request} is of this type, or contains a request that is. */
+  boolean occursIn(StoreRequest request) {
+    return switch (this) {
+      case DELETE -> request.all().anyMatch(each -> each.word().equals(StoreRequest.DELETE));
+      case LEASE -> request.word().equals(StoreRequest.GRANT);
+      case COMPACT -> request.word().equals(StoreRequest.COMPACT);
+      case TXN -> request.word().equals(StoreRequest.IF);
+      case NESTED_TXN -> request.all().filter(TXN::occursIn).count() > 1;
+      case COMPARE_ONLY_TXN -> request.onlyCompares();
+      case PAST_READ -> request.all().anyMatch(each -> each.has("at"));
+      case PAST_READ_IN_TXN -> TXN.occursIn(request) && PAST_READ.occursIn(request);
+    };
+  }
+}
