@@ -44,7 +44,7 @@ class RevisionOrderTest {
           pending.add(new Call(event, f, event, 0, 0));
         } else {
           Call call = pending.remove(random.nextInt(pending.size()));
-          long revision = calls.size() + random.nextInt(1, 4);
+          long revision = calls.size() + random.nextLong(1, 4);
           script.ok(call.process(), "null", revision(revision));
           calls.add(new Call(call.process(), call.f(), call.invoked(), event, revision));
         }

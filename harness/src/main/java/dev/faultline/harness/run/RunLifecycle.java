@@ -5,6 +5,8 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.replicas.ReplicaReport;
+import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Upgrade;
@@ -15,11 +17,13 @@ import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.PlanRunner;
+import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -77,6 +81,7 @@ final class RunLifecycle {
   private final ClusterWatch watch;
   private final RecoveryWait recovery;
   private final ClientLoad load;
+  private final ClientFactory patientClients;
   private final FaultReporter faults;
   private final PlanRunner nemesis;
   private final FillerWrites filler;
@@ -126,6 +131,7 @@ final class RunLifecycle {
         };
     this.environment = environment;
     this.listener = listener;
+    this.patientClients = patientClients;
     this.watch = new ClusterWatch(scheduler, cluster);
     this.recovery =
         new RecoveryWait(
@@ -230,6 +236,7 @@ final class RunLifecycle {
         .thenCompose(unused -> recover())
         .thenCompose(unused -> endLoad())
         .thenCompose(unused -> finalPhase())
+        .thenCompose(unused -> compareReplicas())
         .thenCompose(unused -> end())
         .thenApply(unused -> load.clientDefects());
   }
@@ -466,6 +473,30 @@ final class RunLifecycle {
             ? load.look(Sets.union(exited, refusingDamage), recovered)
             : commands.conclude())
         .thenRun(giveUp::cancel);
+  }
+
+  /**
+   * Records the state of each replica. An existing cluster holds other people's data, and is left
+   * alone.
+   */
+  private CompletionStage<?> compareReplicas() {
+    Scenario scenario = request.scenario();
+    if (stopped
+        || !recovered
+        || !patientClients.supports().contains(ReadReplica.class)
+        || scenario.cluster().kind() == ClusterKind.EXISTING) {
+      return CompletableFuture.completedFuture(null);
+    }
+    List<String> nodes =
+        cluster.roles().clientNodes().stream()
+            .filter(node -> !exited.contains(node) && !refusingDamage.contains(node))
+            .toList();
+    return new ReplicaComparison(
+            scheduler, patientClients, nodes, ClientLoad.patience(scenario), () -> stopped)
+        .compare()
+        .thenAccept(report ->
+            recorder.record(
+                NemesisEvents.event(scheduler.nowNanos(), ReplicaReport.FUNCTION, report.json())));
   }
 
   private CompletionStage<?> end() {
