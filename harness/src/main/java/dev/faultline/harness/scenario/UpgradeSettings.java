@@ -14,7 +14,7 @@ public record UpgradeSettings(Optional<String> target, Rollback rollback) {
       ScenarioKey.text(
           "upgrade-to",
           "PROGRAM|IMAGE",
-          "Restart the nodes one by one on this program, image (with --cluster docker) or version (if the system file has one), in addition to the other faults.");
+          "Restart the nodes one by one on this program, image (for containers) or version (if the system file has one), in addition to the other faults.");
 
   public static final ScenarioKey<Rollback> ROLLBACK =
       new ScenarioKey<Rollback>(
