@@ -7,19 +7,19 @@ import java.util.List;
  *
  * @param uses the roles that its nodes connect to; includes this role if they connect to each other
  * @param reportsLeader whether its nodes report which of them is the leader
- * @param customFaults the names of the custom faults that only its nodes support
+ * @param optionalFaults the faults that it supports and other roles may not: its custom faults, and {@code member}
  */
 public record Role(
     String name,
     List<String> nodes,
     List<String> uses,
     boolean reportsLeader,
-    List<String> customFaults) {
+    List<String> optionalFaults) {
 
   public Role {
     nodes = List.copyOf(nodes);
     uses = List.copyOf(uses);
-    customFaults = List.copyOf(customFaults);
+    optionalFaults = List.copyOf(optionalFaults);
   }
 
   /** Returns whether the role has several nodes that connect to each other. */
@@ -30,6 +30,6 @@ public record Role(
   /** Returns a copy whose nodes count as not connected to each other. */
   public Role withoutPeers() {
     List<String> others = uses.stream().filter(used -> !used.equals(name)).toList();
-    return new Role(name, nodes, others, reportsLeader, customFaults);
+    return new Role(name, nodes, others, reportsLeader, optionalFaults);
   }
 }

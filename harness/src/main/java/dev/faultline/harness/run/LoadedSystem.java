@@ -246,7 +246,9 @@ record LoadedSystem(
       throw new UserError(
           "tls",
           system.name()
-              + " has no TLS configuration; add 'tls' to its system file, or implement withTls() in its class");
+              + (system.roles(List.of()).supporting().isEmpty()
+ ? " has no TLS configuration; add 'tls' to its system file, or implement withTls() in its class"
+ : " has a role without TLS configuration; add 'tls' to every role"));
     }
     return secured.get();
   }

@@ -92,6 +92,29 @@ class SshRunIT {
     assertThat(machines.left()).isEmpty();
   }
 
+  @Tag("nightly")
+  @Test
+  void eachNodeOfASystemWithRolesGetsAHost() throws Exception {
+    assumeTrue(new Program("etcdctl", "").onPath().isPresent(), "etcdctl is not installed");
+    Path system =
+        Files.writeString(
+            directory.resolve("pair.yaml"),
+            """
+            name: pair
+            roles:
+              store: {system: etcd, count: 1, setup: ["etcdctl --endpoints {client} put ready yes"]}
+              worker:
+                after: store
+                program: [sh, -c, "etcdctl --endpoints {store.client} get ready; exec sleep 1000"]
+            clients: store
+            run: {rate: 10, duration: 5s, faults: "partition:worker-store"}
+            """);
+    HarnessProcess harness = run("n1,n2", machines.config(), "--system=" + system);
+    assertThat(harness.status()).as(harness.said()).isIn(0, 2); // UNKNOWN on a busy machine.
+    assertThat(harness.said()).contains("fault injected: partition:worker-store");
+    assertThat(logOf(harness, "worker1")).contains("yes");
+  }
+
   /**
    * One run covers a folder name with shell syntax, a jump host whose configuration is in that
    * folder, a login shell that prints, and a path outside the folder.

@@ -23,8 +23,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.fault.ActiveFaults;
 
-/** Tests the order of stages and the setup steps against a cluster in memory. */
+/** Tests the order of stages, setup steps and restarts against a cluster in memory. */
 class StagedStartTest {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
@@ -36,12 +38,28 @@ class StagedStartTest {
   /** The number of commands that will fail before one succeeds. */
   private int failures;
 
+ private boolean crashes;
+ private boolean mayExit;
+
   private final ManagedCluster cluster =
       new HealthyCluster() {
         @Override
         public CompletionStage<Void> start(String node) {
           events.add("start " + node);
           return super.start(node);
+        }
+
+        @Override
+        public CompletionStage<NodeCondition> condition(String node) {
+          return crashes
+              ? CompletableFuture.completedFuture(mayExit ? NodeCondition.DOWN : NodeCondition.EXITED)
+              : super.condition(node);
+        }
+
+        @Override
+        public CompletionStage<Void> mayEnd(String node, String fault, boolean may) {
+          mayExit = may;
+          return CompletableFuture.completedFuture(null);
         }
 
         @Override
@@ -142,6 +160,35 @@ class StagedStartTest {
     assertThat(start(step("hang", "n1")).exceptionNow())
         .hasMessageContaining("did not finish within its timeout");
     assertThat(events).containsOnlyOnce("hang n1");
+  }
+
+  /** Supervises n3, which exits whenever it is started, for a minute. */
+  private void superviseCrashingNode() {
+    List<StartStage> stages =
+        List.of(
+            new StartStage("db", "", List.of("n1"), List.of(), List.of()),
+            new StartStage("app", "", List.of("n3"), List.of("db"), List.of()));
+    crashes = true;
+    new Supervisor(stages, scheduler, cluster, watch, () -> ActiveFaults.NONE, unused -> {}).restarting("n3");
+    var unused2 = play(cluster.start("n3"));
+    CompletableFuture<Boolean> over = new CompletableFuture<>();
+    scheduler.after(MINUTE.toNanos(), () -> over.complete(true));
+    assertThat(play(over)).isCompleted();
+  }
+
+  @Test
+  void aNodeWaitsForItsDependenciesAfterItHasExited() {
+    down.add("n1");
+    superviseCrashingNode();
+    assertThat(events).containsExactly("start n3");
+    assertThat(mayExit).isTrue();
+  }
+
+  @Test
+  void aNodeThatKeepsExitingWithoutCauseIsNotExcused() {
+    superviseCrashingNode();
+    assertThat(events).hasSize(6).containsOnly("start n3");
+    assertThat(mayExit).isFalse();
   }
 
   private RestartSetup afterRestarts() {

@@ -68,11 +68,21 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     return kind == StandardFault.PARTITION || kind.isNetworkFault();
   }
 
-  /** A custom fault that no role defines comes from a plugin, and applies to any role. */
   private boolean isAvailable(FaultKind kind, Role role) {
-    return !(kind instanceof CustomFault)
-        || role.customFaults().contains(kind.word())
-        || roles.all().stream().noneMatch(other -> other.customFaults().contains(kind.word()));
+    return !isOptional(kind) || role.optionalFaults().contains(kind.word());
+  }
+
+  /** A custom fault that no role lists comes from a plugin, and applies to any role. */
+  private boolean isOptional(FaultKind kind) {
+    return roles.all().stream().anyMatch(role -> role.optionalFaults().contains(kind.word()));
+  }
+
+  /**
+   * Returns whether faults of {@code kind} must stay within one role, because only some roles
+   * support them, or because they rely on the other nodes being replicas.
+   */
+  boolean needsRole(FaultKind kind) {
+    return !roles.supporting().isEmpty() && (isOptional(kind) || kind == StandardFault.CORRUPT);
   }
 
   /** Describes the nodes of {@code scope} as a cluster of their own. */
@@ -99,7 +109,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     }
     FaultKind kind = spec.kind();
     boolean affectsAll = spec.variant().equals(Optional.of(Target.ALL));
-    if (roles.supporting().isEmpty() || (affectsAll && !(kind instanceof CustomFault))) {
+    if (roles.supporting().isEmpty() || (affectsAll && !needsRole(kind))) {
       return List.of();
     }
     List<String> targets = new ArrayList<>();

@@ -88,6 +88,9 @@ public record SupportedFaults(
     if (!byRole.scopes(spec).isEmpty()) {
       return true;
     }
+    if (byRole.needsRole(spec.kind())) {
+      return false;
+    }
     List<Variant> possible = variants(spec.kind());
 
     return spec.variant().map(possible::contains).orElse(!possible.isEmpty());
@@ -102,7 +105,8 @@ public record SupportedFaults(
    */
   public void require(FaultSpec requested) {
     FaultSpec spec = resolve(requested);
-    if (!new RoleFaults(this, roles).scopes(spec).isEmpty()) {
+    RoleFaults byRole = new RoleFaults(this, roles);
+    if (!byRole.scopes(spec).isEmpty()) {
       return;
     }
     FaultKind kind = spec.kind();
@@ -115,6 +119,11 @@ public record SupportedFaults(
       throw new PlanException(
           spec + " is not possible in a cluster of " + nodes + (nodes == 1 ? " node" : " nodes"),
           "Use more nodes, or remove this fault.");
+    }
+    if (byRole.needsRole(kind)) {
+      throw new PlanException(
+          spec + " applies to the replicas of one role, and no role with enough nodes supports it",
+          "Raise the role's count, or remove this fault.");
     }
   }
 

@@ -114,6 +114,16 @@ class RolePlansTest {
   }
 
   @Test
+  void dataIsNotCorruptedUnlessOneRoleHasReplicas() {
+    List<Role> small = ALL.subList(1, 3);
+    Roles roles = new Roles(NODES.subList(3, 6), small, NODES.subList(4, 6), true);
+    assertThatThrownBy(() -> supported(roles).require(FaultSpec.parse("corrupt")))
+        .hasMessageContaining("no role with enough nodes");
+    assertThat(faults(PROXIED, "corrupt"))
+        .allSatisfy(fault -> assertThat(fault.targets()).isSubsetOf(NODES.subList(0, 3)));
+  }
+
+  @Test
   void aNodeCanBeTargetedWithoutRoles() {
     assertThat(faults(Roles.single(List.of("n1", "n2", "n3")), "partition:n1-n3"))
         .allSatisfy(fault ->

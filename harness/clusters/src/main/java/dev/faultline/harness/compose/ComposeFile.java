@@ -89,6 +89,13 @@ public record ComposeFile(
 
   private static ComposeFile of(Path file, YamlNode.Mapping content, List<String> arguments)
       throws IOException {
+    for (YamlNode.Entry service : content.within(SERVICES, List.of()).entries().values()) {
+      if (service.value() instanceof YamlNode.Mapping keys && keys.value("program").isPresent()) {
+        throw new UserError(
+            service.where(),
+            "'services' makes this a Compose file, which has no 'program'; to describe several programs, rename 'services' to 'roles'");
+      }
+    }
     for (Map.Entry<String, YamlNode.Entry> key : content.entries().entrySet()) {
       if (!KEYS.contains(key.getKey()) && !key.getKey().startsWith("x-")) {
         throw new UserError(

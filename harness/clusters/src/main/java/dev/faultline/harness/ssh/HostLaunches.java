@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import dev.faultline.harness.system.file.RoleLayout;
 
 /**
  * Translates the commands that would start nodes on this machine into commands for their hosts.
@@ -44,7 +45,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   private static final Splitter CLASS_PATH = Splitter.on(File.pathSeparatorChar).omitEmptyStrings();
 
   /**
-   * Allows the upload of the system file's folder, plugins, and Faultline's own files: its class
+   * Allows the upload of the system files' folders, plugins, and Faultline's own files: its class
    * path, the libraries that it has fetched and the drivers that it has compiled.
    *
    * @param runDirectory the run directory on the hosts
@@ -53,13 +54,11 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
       ClusterLayout layout, SshSettings settings, Path directory, String runDirectory)
       throws IOException, EnvironmentException {
     UploadedFiles files = new UploadedFiles(runDirectory, uploadLimitBytes());
-    Optional<Path> folder =
-        settings.systemFile().map(file -> file.toAbsolutePath().normalize().getParent());
-    if (folder.isPresent()) {
+    for (Path folder : systemFolders(settings)) {
       // Results are often stored below the system's folder. They contain the run's TLS keys.
       Path run = layout.dataDirectory().toRealPath().resolve("..").normalize();
       Set<Path> results = ImmutableSet.copyOf(List.of(run, run.resolve("..").normalize()));
-      files.allow(folder.get(), file -> !results.contains(file) && !file.endsWith(".git"));
+      files.allow(folder, file -> !results.contains(file) && !file.endsWith(".git"));
     }
     List<Path> code = new ArrayList<>(settings.plugins());
     CLASS_PATH
@@ -74,6 +73,16 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
     }
     code.forEach(path -> files.allow(path, unused -> true));
     return new HostLaunches(layout, files, directory);
+  }
+
+  /** Returns the folders of the system file and of the files that its roles include. */
+  private static List<Path> systemFolders(SshSettings settings) throws IOException {
+    List<Path> files = new ArrayList<>();
+    if (settings.systemFile().isPresent()) {
+      files.add(settings.systemFile().get());
+      RoleLayout.read(files.getFirst()).ifPresent(roles -> files.addAll(roles.includedFiles()));
+    }
+    return files.stream().map(file -> file.toAbsolutePath().normalize().resolveSibling("")).distinct().toList();
   }
 
   private static long uploadLimitBytes() throws EnvironmentException {

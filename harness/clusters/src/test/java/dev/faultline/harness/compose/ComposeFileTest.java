@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import dev.faultline.nemeses.Roles;
 
 class ComposeFileTest {
 
@@ -341,6 +342,33 @@ class ComposeFileTest {
         return service.image().reference().equals(withPorts);
       }
     };
+  }
+
+  @Test
+  void onlyTheServicesUnderClientsGetClientsAndTheirPort() throws Exception {
+    ComposedSystem system =
+        read("""
+            services:
+              leader: {image: db, expose: [5432, 9187]}
+              app: {image: app, scale: 2, depends_on: [leader]}
+            x-faultline: {clients: app, ports: {client: 8080}}
+            """)
+            .system(getClass().getClassLoader());
+    Roles roles = system.roles(List.of("leader", "app-1", "app-2"));
+    assertThat(roles.clientNodes()).containsExactly("app-1", "app-2");
+    assertThat(roles.all())
+        .map(role -> role.name() + role.uses())
+        .containsExactly("leader-service[leader-service]", "app[app, leader-service]");
+    assertThat(system.services().values()).map(service -> service.image().clientPort()).containsExactly(5432, 8080, 8080);
+    assertThat(system.groupOf("leader").ports()).containsExactly(5432, 9187);
+  }
+
+  @Test
+  void mistakesWithRolesAreExplained() {
+    assertThatThrownBy(() -> read("services: {app: {image: a}}\nx-faultline: {clients: ap}"))
+        .hasMessageContainingAll("compose.yaml:2:", "unknown service 'ap'; did you mean 'app'?");
+    assertThatThrownBy(() -> read("services: {app: {program: a}}\nhttp: {}"))
+        .hasMessageContainingAll("compose.yaml:1:", "rename 'services' to 'roles'");
   }
 
   private ComposeFile read(String text, String... variables) throws IOException {

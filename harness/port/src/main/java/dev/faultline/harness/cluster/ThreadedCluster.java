@@ -38,6 +38,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.fault.StandardFault;
 
 /**
  * A cluster of processes or containers, with one control thread per node. Actions on different
@@ -101,12 +103,19 @@ public final class ThreadedCluster implements ManagedCluster {
     }
     this.members =
         layout.system().changesMembers()
-            ? new MemberChanges(
-                layout.nodes(),
+            ? new MemberChanges(replaceableNodes(),
                 layout.system().membership(infrastructure.clients(), addresses),
                 new Hosts(),
                 CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))
             : null;
+  }
+
+  private List<String> replaceableNodes() {
+    return roles().all().stream()
+        .filter(role -> role.optionalFaults().contains(StandardFault.MEMBER.word()))
+        .map(Role::nodes)
+        .findFirst()
+        .orElse(layout.nodes());
   }
 
   private final class Hosts implements MemberChanges.Hosts {

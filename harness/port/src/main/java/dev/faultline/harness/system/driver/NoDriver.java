@@ -6,6 +6,8 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /** Stands in for the driver of a system whose {@code file} has {@code api: none}. */
 public record NoDriver(Path file) implements SystemDriver {
@@ -16,5 +18,10 @@ public record NoDriver(Path file) implements SystemDriver {
         "'api: none' in "
             + file
             + " means that Faultline has no client for this system; only test commands and JUnit tests can use it.");
+  }
+
+  @Override
+  public Optional<NoDriver> withTls(SSLContext context) {
+    return Optional.of(this);
   }
 }

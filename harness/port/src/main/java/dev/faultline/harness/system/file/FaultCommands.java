@@ -43,6 +43,9 @@ public final class FaultCommands {
    *     this machine, where the same path may hold real data, so they must not use it.
    */
   public static void validateMembers(SystemUnderTest system, String data, boolean inContainers) {
+    if (system instanceof RoleSystem roles) {
+      roles.members().forEach(role -> validateMembers(role.system(), data, inContainers));
+    }
     if (!(system instanceof DescribedSystem described) || described.members().isEmpty()) {
       return;
     }

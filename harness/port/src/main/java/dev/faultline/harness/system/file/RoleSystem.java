@@ -32,6 +32,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import com.google.common.collect.Maps;
+import dev.faultline.harness.system.Membership;
+import dev.faultline.nemeses.fault.StandardFault;
+import java.util.Objects;
+import javax.net.ssl.SSLContext;
 
 /**
  * A system under test whose file declares roles. Each role has a system of its own, which sees only
@@ -105,7 +110,10 @@ record RoleSystem(
         role.nodes(),
         List.copyOf(uses),
         (hasClients(role) ? driver : role.driver()).reportsStatus(),
-        faultsOf(role).map(FaultProvider::name).toList());
+        Stream.concat(
+                faultsOf(role).map(FaultProvider::name),
+                memberRole().filter(role::equals).map(unused -> StandardFault.MEMBER.word()).stream())
+            .toList());
   }
 
   private Stream<FaultProvider> faultsOf(FileRole role) {
@@ -208,6 +216,41 @@ record RoleSystem(
   @Override
   public Optional<ContainerImage> image(SystemOptions options) {
     return imageOf(layout.clientNodes().getFirst(), options);
+  }
+
+  /** Returns the role whose members can be replaced: the first that defines how. */
+  private Optional<FileRole> memberRole() {
+    return members.stream().filter(role -> role.system().changesMembers()).findFirst();
+  }
+
+  @Override
+  public boolean changesMembers() {
+    return memberRole().isPresent();
+  }
+
+  @Override
+  public Membership membership(Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
+    FileRole role = memberRole().orElseThrow();
+    return role.system()
+        .membership(
+            Maps.filterKeys(endpoints, role.nodes()::contains),
+            Maps.toMap(role.nodes(), node -> Objects.requireNonNull(nodes.get(node)).among(role.nodes())));
+  }
+
+  /** Uses TLS only if every role can, because roles connect to each other. */
+  @Override
+  public Optional<RoleSystem> withTls(SSLContext context) {
+    List<FileRole> secured = new ArrayList<>();
+    for (FileRole role : members) {
+      role.system().withTls(context).ifPresent(system -> secured.add(new FileRole(role.entry(), system, role.additions())));
+    }
+    Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
+    roleQueries.targets().forEach((name, target) ->
+        target.driver().withTls(context).ifPresent(other -> targets.put(name, new RoleQueries.Target(target.nodes(), other))));
+    return driver
+        .withTls(context)
+        .filter(unused -> secured.size() == members.size() && targets.size() == roleQueries.targets().size())
+        .map(other -> new RoleSystem(top, layout, secured, other, rules, new RoleQueries(targets)));
   }
 
   @Override

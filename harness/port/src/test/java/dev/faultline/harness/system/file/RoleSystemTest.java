@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import javax.net.ssl.SSLContext;
 
 class RoleSystemTest {
 
@@ -117,6 +118,13 @@ class RoleSystemTest {
   void aRoleWithoutAClientPortIsAlwaysHealthy() throws Exception {
     assertThat(((DeclaredSystem) read(SHOP).systemOf("worker1")).health().isNone()).isTrue();
     assertThat(((DeclaredSystem) read(SHOP).systemOf("db1")).health().isNone()).isFalse();
+  }
+
+  @Test
+  void tlsRequiresEveryRoleToSupportIt() throws Exception {
+    String pair = "name: a\nclients: db\nroles: {db: {system: etcd}, worker: {program: sh%s}}";
+    assertThat(read(pair.formatted("")).withTls(SSLContext.getDefault())).isEmpty();
+    assertThat(read(pair.formatted(", tls: {}")).withTls(SSLContext.getDefault())).isPresent();
   }
 
   @Test
