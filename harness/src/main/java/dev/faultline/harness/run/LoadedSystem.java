@@ -247,8 +247,8 @@ record LoadedSystem(
           "tls",
           system.name()
               + (system.roles(List.of()).supporting().isEmpty()
- ? " has no TLS configuration; add 'tls' to its system file, or implement withTls() in its class"
- : " has a role without TLS configuration; add 'tls' to every role"));
+                  ? " has no TLS configuration; add 'tls' to its system file, or implement withTls() in its class"
+                  : " has a role without TLS configuration; add 'tls' to every role"));
     }
     return secured.get();
   }

@@ -86,7 +86,7 @@ public record FaultSettings(
               "faults",
               "FAULTS",
               "partition,kill,pause",
-              "Comma-separated faults to inject, or none. See 'list faults'.",
+              "Comma-separated faults to inject, or none. See 'list faults'. A fault may name a role, a node or a link, as in kill:db or slow:app-db.",
               (given, all) ->
                   all.leavesBlank(FaultSettings.FAULTS)
                           || given.text().equalsIgnoreCase(NONE)

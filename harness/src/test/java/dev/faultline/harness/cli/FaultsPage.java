@@ -77,7 +77,7 @@ final class FaultsPage {
         """
         `--faults` selects the faults that a run injects. Name a fault, such as `kill`, to get a random variant each time, or
         name one variant, such as `kill:leader`. `--every` sets the interval between faults, and `--fault-duration` how long
-        each lasts.
+        each lasts. A fault can also [target a role, a node or a link](roles.md#fault-targets), as in `kill:db` or `slow:n1-n2`.
         """);
     page.preformatted(
         "sh",

@@ -2,10 +2,10 @@ package dev.faultline.harness.hunt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 class RoleTargetsTest {
 
@@ -13,7 +13,8 @@ class RoleTargetsTest {
   void onlyAllowedKindsAreAimedAtRolesAndTheirLinks() {
     Role db = new Role("db", List.of("db1", "db2"), List.of("db"), false, List.of());
     Role app = new Role("app", List.of("app1", "app2"), List.of("db"), false, List.of());
-    Roles roles = new Roles(List.of("db1", "db2", "app1", "app2"), List.of(db, app), app.nodes(), true);
+    Roles roles =
+        new Roles(List.of("db1", "db2", "app1", "app2"), List.of(db, app), app.nodes(), true);
     assertThat(RoleTargets.of(roles, List.of("kill", "partition")::contains).faults())
         .containsExactlyInAnyOrder("kill:db", "kill:app", "partition:db", "partition:app-db");
     assertThat(RoleTargets.of(Roles.single(roles.nodes()), kind -> true).faults()).isEmpty();

@@ -10,6 +10,8 @@ import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.StartStage;
+import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.fault.ActiveFaults;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -23,8 +25,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
-import dev.faultline.nemeses.NodeCondition;
-import dev.faultline.nemeses.fault.ActiveFaults;
 
 /** Tests the order of stages, setup steps and restarts against a cluster in memory. */
 class StagedStartTest {
@@ -38,8 +38,8 @@ class StagedStartTest {
   /** The number of commands that will fail before one succeeds. */
   private int failures;
 
- private boolean crashes;
- private boolean mayExit;
+  private boolean crashes;
+  private boolean mayExit;
 
   private final ManagedCluster cluster =
       new HealthyCluster() {
@@ -52,7 +52,8 @@ class StagedStartTest {
         @Override
         public CompletionStage<NodeCondition> condition(String node) {
           return crashes
-              ? CompletableFuture.completedFuture(mayExit ? NodeCondition.DOWN : NodeCondition.EXITED)
+              ? CompletableFuture.completedFuture(
+                  mayExit ? NodeCondition.DOWN : NodeCondition.EXITED)
               : super.condition(node);
         }
 
@@ -169,7 +170,8 @@ class StagedStartTest {
             new StartStage("db", "", List.of("n1"), List.of(), List.of()),
             new StartStage("app", "", List.of("n3"), List.of("db"), List.of()));
     crashes = true;
-    new Supervisor(stages, scheduler, cluster, watch, () -> ActiveFaults.NONE, unused -> {}).restarting("n3");
+    new Supervisor(stages, scheduler, cluster, watch, () -> ActiveFaults.NONE, unused -> {})
+        .restarting("n3");
     var unused2 = play(cluster.start("n3"));
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     scheduler.after(MINUTE.toNanos(), () -> over.complete(true));

@@ -10,6 +10,7 @@ import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.disk.DiskAgent;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.file.RoleLayout;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,11 +19,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import dev.faultline.harness.system.file.RoleLayout;
 
 /**
  * Translates the commands that would start nodes on this machine into commands for their hosts.
@@ -82,7 +81,10 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
       files.add(settings.systemFile().get());
       RoleLayout.read(files.getFirst()).ifPresent(roles -> files.addAll(roles.includedFiles()));
     }
-    return files.stream().map(file -> file.toAbsolutePath().normalize().resolveSibling("")).distinct().toList();
+    return files.stream()
+        .map(file -> file.toAbsolutePath().normalize().resolveSibling(""))
+        .distinct()
+        .toList();
   }
 
   private static long uploadLimitBytes() throws EnvironmentException {

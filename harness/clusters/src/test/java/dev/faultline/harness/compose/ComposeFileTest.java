@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterNode.Milestone;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.nemeses.Roles;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import dev.faultline.nemeses.Roles;
 
 class ComposeFileTest {
 
@@ -348,18 +348,20 @@ class ComposeFileTest {
   void onlyTheServicesUnderClientsGetClientsAndTheirPort() throws Exception {
     ComposedSystem system =
         read("""
-            services:
-              leader: {image: db, expose: [5432, 9187]}
-              app: {image: app, scale: 2, depends_on: [leader]}
-            x-faultline: {clients: app, ports: {client: 8080}}
-            """)
+        services:
+          leader: {image: db, expose: [5432, 9187]}
+          app: {image: app, scale: 2, depends_on: [leader]}
+        x-faultline: {clients: app, ports: {client: 8080}}
+        """)
             .system(getClass().getClassLoader());
     Roles roles = system.roles(List.of("leader", "app-1", "app-2"));
     assertThat(roles.clientNodes()).containsExactly("app-1", "app-2");
     assertThat(roles.all())
         .map(role -> role.name() + role.uses())
         .containsExactly("leader-service[leader-service]", "app[app, leader-service]");
-    assertThat(system.services().values()).map(service -> service.image().clientPort()).containsExactly(5432, 8080, 8080);
+    assertThat(system.services().values())
+        .map(service -> service.image().clientPort())
+        .containsExactly(5432, 8080, 8080);
     assertThat(system.groupOf("leader").ports()).containsExactly(5432, 9187);
   }
 

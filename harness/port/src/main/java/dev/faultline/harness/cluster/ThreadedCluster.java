@@ -18,7 +18,9 @@ import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
+import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.StandardFault;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,8 +40,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import dev.faultline.nemeses.Role;
-import dev.faultline.nemeses.fault.StandardFault;
 
 /**
  * A cluster of processes or containers, with one control thread per node. Actions on different
@@ -103,7 +103,8 @@ public final class ThreadedCluster implements ManagedCluster {
     }
     this.members =
         layout.system().changesMembers()
-            ? new MemberChanges(replaceableNodes(),
+            ? new MemberChanges(
+                replaceableNodes(),
                 layout.system().membership(infrastructure.clients(), addresses),
                 new Hosts(),
                 CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS))

@@ -125,7 +125,8 @@ public final class RoleLayout {
               .formatted(name, fault.get()));
     }
     List<String> known = new ArrayList<>(SystemFile.KEYS);
-    known.removeAll(List.of(ROLES, CLIENTS, "name", "run", FileVariants.VARIANTS, FileVariants.SNAPSHOT_AFTER));
+    known.removeAll(
+        List.of(ROLES, CLIENTS, "name", "run", FileVariants.VARIANTS, FileVariants.SNAPSHOT_AFTER));
     known.addAll(List.of(SYSTEM, COUNT, AFTER));
     YamlNode.Mapping keys = role.value().mapping("the role '" + name + "'", known);
     Optional<YamlNode.Text> system = keys.text(SYSTEM);

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Plugins;
 import dev.faultline.harness.UserError;
@@ -8,6 +9,7 @@ import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.HealthCheck;
 import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.RoleQueries;
@@ -20,6 +22,7 @@ import dev.faultline.harness.system.Timekeeping;
 import dev.faultline.harness.system.Variants;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.workloads.Workload;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -28,14 +31,11 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
-import com.google.common.collect.Maps;
-import dev.faultline.harness.system.Membership;
-import dev.faultline.nemeses.fault.StandardFault;
-import java.util.Objects;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -112,7 +112,10 @@ record RoleSystem(
         (hasClients(role) ? driver : role.driver()).reportsStatus(),
         Stream.concat(
                 faultsOf(role).map(FaultProvider::name),
-                memberRole().filter(role::equals).map(unused -> StandardFault.MEMBER.word()).stream())
+                memberRole()
+                    .filter(role::equals)
+                    .map(unused -> StandardFault.MEMBER.word())
+                    .stream())
             .toList());
   }
 
@@ -229,12 +232,14 @@ record RoleSystem(
   }
 
   @Override
-  public Membership membership(Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
+  public Membership membership(
+      Map<String, InetSocketAddress> endpoints, Map<String, NodeAddresses> nodes) {
     FileRole role = memberRole().orElseThrow();
     return role.system()
         .membership(
             Maps.filterKeys(endpoints, role.nodes()::contains),
-            Maps.toMap(role.nodes(), node -> Objects.requireNonNull(nodes.get(node)).among(role.nodes())));
+            Maps.toMap(
+                role.nodes(), node -> Objects.requireNonNull(nodes.get(node)).among(role.nodes())));
   }
 
   /** Uses TLS only if every role can, because roles connect to each other. */
@@ -242,14 +247,23 @@ record RoleSystem(
   public Optional<RoleSystem> withTls(SSLContext context) {
     List<FileRole> secured = new ArrayList<>();
     for (FileRole role : members) {
-      role.system().withTls(context).ifPresent(system -> secured.add(new FileRole(role.entry(), system, role.additions())));
+      role.system()
+          .withTls(context)
+          .ifPresent(system -> secured.add(new FileRole(role.entry(), system, role.additions())));
     }
     Map<String, RoleQueries.Target> targets = new LinkedHashMap<>();
-    roleQueries.targets().forEach((name, target) ->
-        target.driver().withTls(context).ifPresent(other -> targets.put(name, new RoleQueries.Target(target.nodes(), other))));
+    roleQueries
+        .targets()
+        .forEach((name, target) ->
+            target
+                .driver()
+                .withTls(context)
+                .ifPresent(
+                    other -> targets.put(name, new RoleQueries.Target(target.nodes(), other))));
     return driver
         .withTls(context)
-        .filter(unused -> secured.size() == members.size() && targets.size() == roleQueries.targets().size())
+        .filter(unused ->
+            secured.size() == members.size() && targets.size() == roleQueries.targets().size())
         .map(other -> new RoleSystem(top, layout, secured, other, rules, new RoleQueries(targets)));
   }
 

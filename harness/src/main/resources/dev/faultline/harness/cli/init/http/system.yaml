@@ -38,3 +38,14 @@ run:                     # Default options of `faultline run`; the command line 
   every: 8s
   fault-duration: 1s
   duration: 20s
+
+# A service that needs a database or a cache declares roles. Move `program` and `arguments` into a role, delete `peers`
+# and `nodes`, and aim faults at roles and links, as in `faults: [kill:db, reset:app-db]`:
+# roles:
+#   db: {system: postgresql, setup: [{sql: "create table kv (k text primary key, v text)"}]}
+#   app:
+#     program: ../build/server
+#     arguments: ["{client.port}", "{db.client}"]
+#     count: 2
+#     after: [db]
+# clients: app
