@@ -1,5 +1,6 @@
 package dev.faultline.harness.disk;
 
+import dev.faultline.nemeses.plan.HumanDuration;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Library;
 import com.sun.jna.Memory;
@@ -38,6 +39,9 @@ final class FuseMount {
   private static final int ENOENT = 2;
   private static final int EINTR = 4;
   private static final int EAGAIN = 11;
+  private static final int SIGKILL = 9;
+  private static final short POLLIN = 1;
+  private static final Duration HELPER_TIMEOUT = Duration.ofMinutes(1);
 
   /**
    * The helper program that mounts for unprivileged users and passes the descriptor over a Unix
@@ -83,6 +87,10 @@ final class FuseMount {
 
     int waitpid(int pid, @Nullable Pointer status, int options) throws LastErrorException;
 
+    int poll(Pointer descriptors, NativeLong count, int timeoutMillis) throws LastErrorException;
+
+    int kill(int pid, int signal);
+
     String strerror(int error);
 
     NativeLong recvmsg(int descriptor, Pointer message, int flags) throws LastErrorException;
@@ -100,7 +108,7 @@ final class FuseMount {
    */
   static FuseMount over(Path directory) throws IOException {
     try {
-      return new FuseMount(FailingDisks.mayMount() ? mount(directory) : haveMounted(directory));
+      return new FuseMount(FailingDisks.mayMount() ? mount(directory) : mountThrough(HELPER, directory, HELPER_TIMEOUT));
     } catch (LastErrorException e) {
       throw new IOException(
           "cannot mount a FUSE file system at " + directory + ": " + e.getMessage(), e);
@@ -127,7 +135,7 @@ final class FuseMount {
    * Mounts through the helper and returns the FUSE descriptor. It uses posix_spawnp(3), because a
    * child started by Java cannot inherit the socket.
    */
-  private static int haveMounted(Path directory) throws IOException {
+  static int mountThrough(String helper, Path directory, Duration timeout) throws IOException {
     int[] ends = new int[2];
     LibC.INSTANCE.socketpair(AF_UNIX, SOCK_STREAM, 0, ends);
     try (Memory message = new Memory(CONTROL + CONTROL_BYTES)) {
@@ -135,15 +143,17 @@ final class FuseMount {
       String options = "nosuid,nodev,fsname=" + SOURCE + ",subtype=" + SOURCE;
       int error =
           LibC.INSTANCE.posix_spawnp(
-              pid,
-              HELPER,
-              null,
-              null,
-              new String[] {HELPER, "-o", options, "--", directory.toString()},
+              pid, helper, null, null, new String[] {helper, "-o", options, "--", directory.toString()},
               new String[] {"_FUSE_COMMFD=" + ends[1]});
       LibC.INSTANCE.close(ends[1]);
       if (error != 0) {
-        throw new IOException(HELPER + " cannot be started, error " + error);
+        throw new IOException(helper + " cannot be started, error " + error);
+      }
+      if (!awaitReadable(ends[0], timeout)) {
+        LibC.INSTANCE.kill(pid.getValue(), SIGKILL);
+        reap(pid.getValue());
+        throw new IOException(
+            "%s did not mount a FUSE file system at %s within %s".formatted(helper, directory, HumanDuration.format(timeout)));
       }
       message.clear();
       message.setPointer(16, message.share(VECTOR));
@@ -153,14 +163,38 @@ final class FuseMount {
       message.setPointer(VECTOR, message.share(WORD));
       message.setLong(VECTOR + 8, 1);
       int received = LibC.INSTANCE.recvmsg(ends[0], message, MSG_CMSG_CLOEXEC).intValue();
-      LibC.INSTANCE.waitpid(pid.getValue(), null, 0);
+      reap(pid.getValue());
       if (received != 1 || message.getLong(40) == 0) {
-        throw new IOException(HELPER + " failed to mount a FUSE file system at " + directory);
+        throw new IOException(helper + " failed to mount a FUSE file system at " + directory);
       }
       return message.getInt(CONTROL + 16);
     } finally {
       LibC.INSTANCE.close(ends[0]);
     }
+  }
+
+  /** Returns whether {@code socket} has data, or has been closed, within {@code timeout}. */
+  private static boolean awaitReadable(int socket, Duration timeout) {
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
+    try (Memory pollfd = new Memory(Integer.BYTES + 2 * Short.BYTES)) {
+      pollfd.setInt(0, socket);
+      pollfd.setShort(Integer.BYTES, POLLIN);
+      while (true) {
+        long leftMillis = Math.max(0, (deadlineNanos - System.nanoTime()) / 1_000_000);
+        try {
+          return LibC.INSTANCE.poll(pollfd, new NativeLong(1), (int) leftMillis) > 0;
+        } catch (LastErrorException e) {
+          if (e.getErrorCode() != EINTR) {
+            throw e;
+          }
+        }
+      }
+    }
+  }
+
+  /** Waits for the helper in the background, because one that hangs in the kernel never exits. */
+  private static void reap(int pid) {
+    Thread.ofPlatform().daemon().name("reap-" + pid).start(() -> LibC.INSTANCE.waitpid(pid, null, 0));
   }
 
   /** Unmounts {@code directory} lazily. Programs that still use it get errors. */
@@ -174,7 +208,7 @@ final class FuseMount {
       return;
     }
     List<String> command = List.of(HELPER, "-u", "-z", "--", directory.toString());
-    ExternalCommand.Result result = new ExternalCommand(command, Duration.ofMinutes(1)).run();
+    ExternalCommand.Result result = new ExternalCommand(command, HELPER_TIMEOUT).run();
     if (result.exitCode() != 0) {
       throw new IOException(directory + " cannot be unmounted: " + result.output().strip());
     }
