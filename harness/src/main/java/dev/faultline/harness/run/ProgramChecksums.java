@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.SimulatedSystem;
+import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.results.RunDirectory;
 import java.io.File;
@@ -57,8 +58,15 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     boolean isBundled =
         request.system() instanceof SimulatedSystem && cluster.options().program().isEmpty();
     if (isLocal && !isBundled) {
-      commandWords(request.system(), cluster).forEach(word -> files.addAll(filesIn(word)));
+      commandWords(request.system(), cluster.options(), cluster)
+          .forEach(word -> files.addAll(filesIn(word)));
     }
+    request
+        .upgrade()
+        .filter(unused -> isLocal)
+        .ifPresent(next ->
+            commandWords(next.system(), next.options(), cluster)
+                .forEach(word -> files.addAll(filesIn(word))));
     SortedMap<String, String> checksums = new TreeMap<>();
     for (Path file : files) {
       String checksum = checksum(file);
@@ -70,12 +78,12 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   }
 
   private static NavigableSet<String> commandWords(
-      SystemUnderTest system, ClusterSettings cluster) {
+      SystemUnderTest system, SystemOptions options, ClusterSettings cluster) {
     NavigableSet<String> words = new TreeSet<>();
     List<String> nodes = new ArrayList<>(cluster.nodeNames());
     for (int i = 0; i < nodes.size(); i++) {
       try {
-        words.addAll(system.process(FirstStart.nowhere(system, nodes), cluster.options()).words());
+        words.addAll(system.process(FirstStart.nowhere(system, nodes), options).words());
       } catch (EnvironmentException unused) {
         // The program is missing, which starting the run reports.
       }

@@ -51,8 +51,10 @@ final class UpgradeSetup {
     this.scenario = cluster.scenario();
     this.system = cluster.system();
     this.options = scenario.cluster().options();
-    // Like --program and --image, an upgrade applies to the role that gets the clients.
-    this.nodes = system.roles(scenario.cluster().nodeNames()).clientNodes();
+    // Like --program and --image, an upgrade applies to the role that gets the clients, or to the
+    // Compose services whose image is from the same repository.
+    List<String> all = scenario.cluster().nodeNames();
+    this.nodes = system instanceof ComposedSystem ? all : system.roles(all).clientNodes();
   }
 
   /**

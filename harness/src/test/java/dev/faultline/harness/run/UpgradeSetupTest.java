@@ -41,7 +41,14 @@ class UpgradeSetupTest {
         common + "faults:\n  upgrade: {begin: 'true'}\n  corrupt: {begin: 'true'}\n");
     Files.writeString(
         directory.resolve("compose.yaml"),
-        "services:\n  a: {image: 'app:1'}\n  b: {image: 'app:1'}\n  db: {image: 'db:1'}\n");
+        """
+        services:
+          a: {image: 'app:1', expose: [2379]}
+          b: {image: 'app:1', expose: [2379]}
+          c: {image: 'app:1', expose: [2379]}
+          db: {image: 'db:1', expose: [5432]}
+        x-faultline: {api: etcd-v3, ports: {client: 2379}}
+        """);
   }
 
   private RunRequest request(String options) {
@@ -86,6 +93,16 @@ class UpgradeSetupTest {
                 .plan()
                 .nodesOf(StandardFault.UPGRADE))
         .containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void corruptionSparesAServiceWithoutReplicas() {
+    assertThat(
+            request("system=compose.yaml services=a,b,c,db faults=corrupt duration=10m")
+                .plan()
+                .nodesOf(StandardFault.CORRUPT))
+        .hasSize(1)
+        .doesNotContain("db");
   }
 
   @ParameterizedTest

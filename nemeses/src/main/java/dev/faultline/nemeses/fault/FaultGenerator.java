@@ -58,7 +58,10 @@ public final class FaultGenerator {
     List<FaultScope> scopes = byRole.scopes(spec);
     if (scopes.isEmpty()) {
       Variant variant = spec.variant().orElseGet(() -> pick(supported.variants(spec.kind())));
-      return draw(spec.kind(), variant, "", nodes);
+      boolean sparesOtherRoles =
+          spec.kind() == StandardFault.CORRUPT && !supported.roles().supporting().isEmpty();
+      return draw(
+          spec.kind(), variant, "", sparesOtherRoles ? supported.roles().clientNodes() : nodes);
     }
     FaultScope scope = pick(scopes);
     return draw(spec.kind(), pick(byRole.choices(spec, scope)), scope.name(), scope.nodes());

@@ -102,11 +102,10 @@ public record FaultPlan(List<FaultStep> steps) {
         throw new PlanException("step " + step.id() + ": " + e.getMessage(), e.remedy());
       }
     }
-    List<Role> roles = supported.roles().named();
-    if (roles.isEmpty()) {
-      checkCorruption(nodes);
-    }
-    roles.forEach(role -> checkCorruption(role.nodes()));
+    // The nodes that get clients are replicas of each other, even as separate Compose services.
+    List<Role> supporting = supported.roles().supporting();
+    checkCorruption(supporting.isEmpty() ? nodes : supported.roles().clientNodes());
+    supporting.forEach(role -> checkCorruption(role.nodes()));
     for (StandardFault kind : List.of(StandardFault.UPGRADE, StandardFault.CORRUPT)) {
       // Both rely on a fixed set of members: one for its minority, and the other to know when no
       // member of the original version is left.

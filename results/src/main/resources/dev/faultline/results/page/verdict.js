@@ -5,7 +5,7 @@ function verdictHead() {
   const sentence = run.verdict === "INVALID" && first ? first.claim : story.sentence;
   return $("header", {},
     $("div", { class: "top" }, verdictMark(run.verdict),
-      $("span", { class: "about" }, [run.name, [run.system, run.systemVersion].filter(Boolean).join(" "), run.cluster, !story.foreign && `${run.started.slice(0, 19).replace("T", " ")} UTC`].filter(Boolean).join(" · "))),
+      $("span", { class: "about" }, [run.name, [run.system, [...new Set(story.versions.map(version => version.label))].join(" to ") || run.systemVersion].filter(Boolean).join(" "), run.cluster, !story.foreign && `${run.started.slice(0, 19).replace("T", " ")} UTC`].filter(Boolean).join(" · "))),
     $("h1", { class: sentence.length > 130 && "long" }, capital(sentence).split(/([\d.]+ (?:µs|ms|s|min|h)\b)/).map((part, i) => i % 2 ? $("span", { class: "time" }, part) : part)),
     first && $("p", { class: "why" }, whereAndWhen(first)),
     story.advice.length > 0 && $("div", { class: "advice" }, $("h2", {}, "What to do"), $("ul", {}, story.advice.map(line => $("li", {}, line)))),

@@ -1,6 +1,5 @@
 package dev.faultline.harness.disk;
 
-import dev.faultline.nemeses.plan.HumanDuration;
 import com.sun.jna.LastErrorException;
 import com.sun.jna.Library;
 import com.sun.jna.Memory;
@@ -10,6 +9,7 @@ import com.sun.jna.Pointer;
 import com.sun.jna.ptr.IntByReference;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.cluster.FailingDisks;
+import dev.faultline.nemeses.plan.HumanDuration;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,7 +108,10 @@ final class FuseMount {
    */
   static FuseMount over(Path directory) throws IOException {
     try {
-      return new FuseMount(FailingDisks.mayMount() ? mount(directory) : mountThrough(HELPER, directory, HELPER_TIMEOUT));
+      return new FuseMount(
+          FailingDisks.mayMount()
+              ? mount(directory)
+              : mountThrough(HELPER, directory, HELPER_TIMEOUT));
     } catch (LastErrorException e) {
       throw new IOException(
           "cannot mount a FUSE file system at " + directory + ": " + e.getMessage(), e);
@@ -143,7 +146,11 @@ final class FuseMount {
       String options = "nosuid,nodev,fsname=" + SOURCE + ",subtype=" + SOURCE;
       int error =
           LibC.INSTANCE.posix_spawnp(
-              pid, helper, null, null, new String[] {helper, "-o", options, "--", directory.toString()},
+              pid,
+              helper,
+              null,
+              null,
+              new String[] {helper, "-o", options, "--", directory.toString()},
               new String[] {"_FUSE_COMMFD=" + ends[1]});
       LibC.INSTANCE.close(ends[1]);
       if (error != 0) {
@@ -153,7 +160,8 @@ final class FuseMount {
         LibC.INSTANCE.kill(pid.getValue(), SIGKILL);
         reap(pid.getValue());
         throw new IOException(
-            "%s did not mount a FUSE file system at %s within %s".formatted(helper, directory, HumanDuration.format(timeout)));
+            "%s did not mount a FUSE file system at %s within %s"
+                .formatted(helper, directory, HumanDuration.format(timeout)));
       }
       message.clear();
       message.setPointer(16, message.share(VECTOR));
@@ -194,7 +202,10 @@ final class FuseMount {
 
   /** Waits for the helper in the background, because one that hangs in the kernel never exits. */
   private static void reap(int pid) {
-    Thread.ofPlatform().daemon().name("reap-" + pid).start(() -> LibC.INSTANCE.waitpid(pid, null, 0));
+    Thread.ofPlatform()
+        .daemon()
+        .name("reap-" + pid)
+        .start(() -> LibC.INSTANCE.waitpid(pid, null, 0));
   }
 
   /** Unmounts {@code directory} lazily. Programs that still use it get errors. */

@@ -1,18 +1,17 @@
 package dev.faultline.harness.disk;
 
-import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.condition.OS;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
-
-import static org.awaitility.Awaitility.await;
-
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Mounts through stand-ins for fusermount3, which need no privileges. */
 @EnabledOnOs(OS.LINUX)
@@ -32,7 +31,10 @@ class FuseMountTest {
         .hasMessageEndingWith("within 200ms");
     await()
         .until(() ->
-            ProcessHandle.current().children().noneMatch(child -> child.info().commandLine().orElse("").matches(".*(86313|/helper ).*")));
+            ProcessHandle.current()
+                .children()
+                .noneMatch(child ->
+                    child.info().commandLine().orElse("").matches(".*(86313|/helper ).*")));
   }
 
   @Test

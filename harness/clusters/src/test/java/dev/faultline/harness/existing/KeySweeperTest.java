@@ -1,27 +1,26 @@
 package dev.faultline.harness.existing;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.faultline.harness.ledger.OrphanSweeper.SweepPostponedException;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.net.InetSocketAddress;
-import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.Keyspace;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemUnderTest;
-import java.util.function.Function;
-import java.util.Optional;
-import java.util.Map;
+import dev.faultline.workloads.client.ClientFactory;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import dev.faultline.harness.system.JavaSystem;
-
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sweeps a system that only records what it is asked to remove. Nothing is contacted. */
 class KeySweeperTest {
@@ -56,7 +55,8 @@ class KeySweeperTest {
       return Optional.of(
           new Keyspace() {
             @Override
-            public ClientFactory clients(Map<String, InetSocketAddress> endpoints, Duration timeout) {
+            public ClientFactory clients(
+                Map<String, InetSocketAddress> endpoints, Duration timeout) {
               throw new AssertionError("a sweep needs no clients");
             }
 
@@ -65,7 +65,10 @@ class KeySweeperTest {
               if (!isReachable) {
                 throw new IOException("connection refused");
               }
-              removed.add(prefix + " " + endpoints.values().stream().map(InetSocketAddress::getPort).toList());
+              removed.add(
+                  prefix
+                      + " "
+                      + endpoints.values().stream().map(InetSocketAddress::getPort).toList());
             }
           });
     }
@@ -73,10 +76,14 @@ class KeySweeperTest {
 
   @Test
   void removesThePrefixOfARunThroughItsSystem() throws IOException {
-    assertThat(sweeper.sweep(List.of(PREFIX, "127.0.0.1:1,[::1]:2", "%2Fmy+files%2Fstore.yaml", "%2Fa+b.jar")))
+    assertThat(
+            sweeper.sweep(
+                List.of(PREFIX, "127.0.0.1:1,[::1]:2", "%2Fmy+files%2Fstore.yaml", "%2Fa+b.jar")))
         .containsExactly("keys under " + PREFIX);
     assertThat(removed).containsExactly(PREFIX + " [1, 2]");
-    assertThat(loaded).containsExactly(new KeySweeper.SystemSource("/my files/store.yaml", List.of(Path.of("/a b.jar"))));
+    assertThat(loaded)
+        .containsExactly(
+            new KeySweeper.SystemSource("/my files/store.yaml", List.of(Path.of("/a b.jar"))));
   }
 
   @Test

@@ -1,29 +1,32 @@
 package dev.faultline.harness.ssh;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.faultline.harness.ExternalCommand;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import java.io.ByteArrayInputStream;
-import java.io.InputStream;
-import java.util.List;
-import java.util.Optional;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import static org.assertj.core.api.Assertions.assertThat;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Builds commands without running ssh. */
 class SshCommandTest {
   @TempDir Path directory;
 
   private SshCommand command(String host, Optional<String> user, Optional<Path> config) {
-    return new SshCommand(directory, "n1", host, new SshSettings(List.of(host), user, config, Optional.empty(), List.of()));
+    return new SshCommand(
+        directory,
+        "n1",
+        host,
+        new SshSettings(List.of(host), user, config, Optional.empty(), List.of()));
   }
 
   @Test
@@ -48,7 +51,8 @@ class SshCommandTest {
     InputStream output = stream("Welcome, faultline-ready\nfaultline-ready\nresult");
     assertThat(SshCommand.skipToReady(output)).isEmpty();
     assertThat(output).hasContent("result");
-    assertThat(SshCommand.skipToReady(stream("Permission denied\n"))).contains("Permission denied\n");
+    assertThat(SshCommand.skipToReady(stream("Permission denied\n")))
+        .contains("Permission denied\n");
   }
 
   private static InputStream stream(String text) {
@@ -65,6 +69,7 @@ class SshCommandTest {
   @ValueSource(strings = {"", "two words", "it's", "$HOME", "a\\b\"c", "line\nbreak", "*"})
   void aQuotedWordReachesTheShellUnchanged(String word) throws IOException {
     List<String> print = List.of("sh", "-c", "printf '[%s]' " + SshCommand.quoted(word));
-    assertThat(new ExternalCommand(print, Duration.ofMinutes(1)).run().output()).isEqualTo("[" + word + "]");
+    assertThat(new ExternalCommand(print, Duration.ofMinutes(1)).run().output())
+        .isEqualTo("[" + word + "]");
   }
 }

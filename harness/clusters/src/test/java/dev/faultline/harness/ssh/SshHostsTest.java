@@ -1,24 +1,25 @@
 package dev.faultline.harness.ssh;
 
-import dev.faultline.harness.EnvironmentException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.util.Map;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import dev.faultline.harness.EnvironmentException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Test;
 
 class SshHostsTest {
   @Test
   void runsTasksInParallelAndReturnsTheirResultsInNodeOrder() throws Exception {
     CompletableFuture<String> second = new CompletableFuture<>();
     try (SshHosts hosts = new SshHosts(List.of("n1", "n2"))) {
-      assertThat(hosts.each(node -> node.equals("n1") ? second.join() : "" + second.complete("after n2")))
+      assertThat(
+              hosts.each(
+                  node -> node.equals("n1") ? second.join() : "" + second.complete("after n2")))
           .containsExactly(Map.entry("n1", "after n2"), Map.entry("n2", "true"));
     }
   }
