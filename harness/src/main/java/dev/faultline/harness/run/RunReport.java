@@ -142,7 +142,7 @@ public record RunReport(
   }
 
   /** Returns a copy of this report with an added warning, which does not affect the verdict. */
-  RunReport with(String source, String remark) {
+  public RunReport with(String source, String remark) {
     List<CheckResult> all = new ArrayList<>(results);
     all.add(
         Math.min(1, all.size()), // The workload's checker must stay first.

@@ -19,13 +19,12 @@ import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
-import dev.faultline.nemeses.Capability;
-import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,10 +93,19 @@ public record SimulatedRun(
     }
     Path logs = Files.createTempDirectory("faultline-logs");
     try {
-      return of(request, new SimulatedEnvironment(request, logs, end), end).map(Seen::run);
+      return of(request, logs, end);
     } finally {
       FileTree.delete(logs);
     }
+  }
+
+  /**
+   * Like {@link #of(RunRequest, CompletableFuture)}, but leaves the logs of unmodified servers in
+   * the directory {@code logs}.
+   */
+  public static Optional<SimulatedRun> of(RunRequest request, Path logs, CompletableFuture<?> end)
+      throws EnvironmentException, IOException {
+    return of(request, new SimulatedEnvironment(request, logs, end), end).map(Seen::run);
   }
 
   /** A finished run together with the result of its cluster phase. */
@@ -260,13 +268,16 @@ public record SimulatedRun(
      */
     private SimulatorFaultRates settings() {
       SimulatorFaultRates drawn = drawnSettings();
-      SimulatorFaultRates settings =
-          simulator.runsPrograms()
-                  && request.plan().kinds().stream().allMatch(StandardFault.UPGRADE::equals)
-              ? drawn.calm()
-              : drawn;
       SimulatorFaultOptions options = request.scenario().world();
+      boolean isCalm = simulator.runsPrograms() && !isEnabled(SimulatorFeature.BACKGROUND_FAULTS);
+      SimulatorFaultRates settings = isCalm ? drawn.calm() : drawn;
       return settings.with(options.added()).without(options.spared());
+    }
+
+    private boolean isEnabled(SimulatorFeature feature) {
+      Scenario scenario = request.scenario();
+      return scenario.world().always().contains(feature)
+          || feature.isNeededBy(request.plan(), scenario.cluster().nodes());
     }
 
     /** Returns the directories of the system files and of the test commands. */
@@ -303,7 +314,7 @@ public record SimulatedRun(
                   request.watch(),
                   logs,
                   simulator.runsPrograms() ? inputs(scenario) : List.of(),
-                  request.plan().needs(nodes.size()).contains(Capability.DISK)));
+                  isEnabled(SimulatorFeature.WRITE_TRACKING)));
       cluster = Optional.of(created);
       request.upgrade().ifPresent(created::prepareUpgrade);
       Optional<Path> folder = scenario.load().commands();

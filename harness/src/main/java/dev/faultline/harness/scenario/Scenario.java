@@ -389,7 +389,8 @@ public record Scenario(
     return new SimulatorFaultOptions(
         get(SimulatorFaultOptions.WITH),
         get(SimulatorFaultOptions.WITHOUT),
-        get(SimulatorFaultOptions.BRANCH));
+        get(SimulatorFaultOptions.BRANCH),
+        get(SimulatorFaultOptions.ALWAYS));
   }
 
   public Seed seed() {

@@ -11,7 +11,10 @@ import java.util.stream.Collectors;
 
 /** Simulator settings that add to or override what the seed determines. */
 public record SimulatorFaultOptions(
-    List<SimulatorFault> added, List<SimulatorFault> spared, List<Branch> branches) {
+    List<SimulatorFault> added,
+    List<SimulatorFault> spared,
+    List<Branch> branches,
+    List<SimulatorFeature> always) {
 
   public static final ScenarioKey<List<SimulatorFault>> WITH =
       ofWorld(
@@ -47,6 +50,14 @@ public record SimulatorFaultOptions(
           Branch::parse,
           Branch::toString);
 
+  public static final ScenarioKey<List<SimulatorFeature>> ALWAYS =
+      ofWorld(
+          "always",
+          "FEATURES",
+          "Simulate background-faults or write-tracking for an unmodified server even if the fault plan does not need them. Set by shrink.",
+          text -> ScenarioKey.choose(text, SimulatorFeature.values(), SimulatorFeature::word),
+          SimulatorFeature::word);
+
   public static final ScenarioKey<Optional<ProgramKind>> SIMULATED_AS =
       new ScenarioKey<Optional<ProgramKind>>(
               "simulated-as",
@@ -61,7 +72,7 @@ public record SimulatorFaultOptions(
               kind -> kind.map(ProgramKind::word).orElse(""))
           .unusedWhere(SimulatorFaultOptions::unlessSimulated);
 
-  static final List<ScenarioKey<?>> KEYS = List.of(WITH, WITHOUT, BRANCH, SIMULATED_AS);
+  static final List<ScenarioKey<?>> KEYS = List.of(WITH, WITHOUT, BRANCH, ALWAYS, SIMULATED_AS);
 
   private static Optional<String> unlessSimulated(Scenario scenario) {
     return Scenario.reason(

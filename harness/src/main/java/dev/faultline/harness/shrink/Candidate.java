@@ -3,11 +3,18 @@ package dev.faultline.harness.shrink;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.SimulatorFaultOptions;
+import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.Trigger;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The configuration of a run that may reproduce a finding.
@@ -15,19 +22,54 @@ import java.util.Map;
  * @param options its scenario, apart from the faults
  * @param plan its fault plan
  */
-record Candidate(GivenOptions options, FaultPlan plan) {
+public record Candidate(GivenOptions options, FaultPlan plan) {
 
   /**
    * Returns a copy with {@code key} set to {@code value}, whose string form must be in scenario
    * file syntax.
    */
-  Candidate with(ScenarioKey<?> key, Object value) {
+  public Candidate with(ScenarioKey<?> key, Object value) {
     return new Candidate(
         options.overlaidWith(GivenOptions.ofOptions(Map.of(key, value.toString()))), plan);
   }
 
   Candidate with(FaultPlan other) {
     return new Candidate(options, other);
+  }
+
+  /** Returns a copy without the steps named {@code ids}, and without those that wait for them. */
+  Candidate withoutSteps(Collection<String> ids) {
+    List<FaultStep> left = plan.steps().stream().filter(step -> !ids.contains(step.id())).toList();
+    List<String> orphans =
+        left.stream().filter(step -> waitsFor(step, ids)).map(FaultStep::id).toList();
+    Candidate smaller = with(new FaultPlan(left));
+    return orphans.isEmpty() ? smaller : smaller.withoutSteps(orphans);
+  }
+
+  private static boolean waitsFor(FaultStep step, Collection<String> ids) {
+    return step.trigger() instanceof Trigger.After after
+        && ((after.event() instanceof Trigger.FaultStarted(String started) && ids.contains(started))
+            || (after.event() instanceof Trigger.FaultStopped(String ended)
+                && ids.contains(ended)));
+  }
+
+  /**
+   * Like {@link #withoutSteps}, but keeps the simulator's setup, so that a simulated run is
+   * unchanged until the first of those steps would have begun.
+   */
+  public Candidate withoutStepsInSameSetup(Collection<String> ids) {
+    Candidate smaller = withoutSteps(ids);
+    Scenario scenario = scenario();
+    int nodes = scenario.cluster().nodes();
+    Set<SimulatorFeature> features = new LinkedHashSet<>(scenario.world().always());
+    for (SimulatorFeature feature : SimulatorFeature.values()) {
+      if (feature.isNeededBy(plan, nodes) && !feature.isNeededBy(smaller.plan, nodes)) {
+        features.add(feature);
+      }
+    }
+    return smaller.with(
+        SimulatorFaultOptions.ALWAYS,
+        features.stream().map(SimulatorFeature::word).collect(Collectors.joining(",")));
   }
 
   /** Returns a copy without the faults that need more nodes than the cluster has. */
@@ -46,7 +88,7 @@ record Candidate(GivenOptions options, FaultPlan plan) {
   }
 
   /** Returns the resolved scenario. Its plan option may differ from this candidate's plan. */
-  Scenario scenario() {
+  public Scenario scenario() {
     return Scenario.resolve(options);
   }
 }

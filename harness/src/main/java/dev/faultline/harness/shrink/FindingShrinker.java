@@ -10,9 +10,11 @@ import dev.faultline.harness.story.NodeStory;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.story.Story.StoryStep;
 import dev.faultline.results.text.ScreenText;
+import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,6 +30,11 @@ public final class FindingShrinker {
 
   private static final int FIRST_TRIES = 20;
 
+  /** The checker name under which a stored run keeps the warnings of the search. */
+  public static final String WARNING_SOURCE = "shrink";
+
+  private final FindingMatcher matcher;
+  private final Path original;
   private final Candidate candidate;
   private final boolean simulated;
   private final Path out;
@@ -46,13 +53,15 @@ public final class FindingShrinker {
    */
   public FindingShrinker(
       StoredFinding finding, Path out, int tries, TimeLimit limit, Consumer<String> progress) {
+    this.matcher = finding.matcher();
+    this.original = finding.report().directory().path();
     this.candidate = finding.candidate();
     this.simulated = finding.isSimulated();
     this.out = out;
     this.tries = tries;
     this.limit = limit;
     this.progress = progress;
-    this.trials = new Trials(finding.kind(), simulated, out, limit);
+    this.trials = new Trials(matcher, simulated, out, limit);
   }
 
   /**
@@ -74,7 +83,26 @@ public final class FindingShrinker {
         new ShrinkSearch(first.get(), trials, attempts, limit, progress).search();
     NodeStory nodes = new NodeStory();
     RunReport report = simulated ? keep(smallest.candidate(), nodes) : trials.kept();
+    for (String warning : warnings(smallest)) {
+      report = report.with(WARNING_SOURCE, warning);
+    }
     return Optional.of(MinimizedFinding.of(report, nodes));
+  }
+
+  private List<String> warnings(Reproduction smallest) {
+    List<String> warnings = new ArrayList<>();
+    List<String> doubts = matcher.doubts(smallest.violation());
+    if (!doubts.isEmpty()) {
+      warnings.add(
+          "The minimized run may show a different bug: %s. Compare it with %s"
+              .formatted(String.join("; ", doubts), ShellCommand.portable(original)));
+    }
+    if (!smallest.lateSteps().isEmpty()) {
+      warnings.add(
+          "Faults that begin after the violation cannot have caused it, but are still in the plan: "
+              + String.join(", ", smallest.lateSteps()));
+    }
+    return warnings;
   }
 
   /** Returns the number of runs executed. */

@@ -20,12 +20,13 @@ import java.util.Optional;
  * A candidate whose fault plan is in a temporary file, so that it can run like any other scenario.
  * Closing it deletes the file.
  */
-record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
+public record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
 
   private static final List<ScenarioKey<?>> OMITTED_KEYS =
       List.of(Scenario.NAME, FaultSettings.PLAN);
 
-  static PlannedRun of(Candidate candidate) throws IOException {
+  /** Writes the plan of {@code candidate} to a temporary file. */
+  public static PlannedRun of(Candidate candidate) throws IOException {
     Path plan = Files.createTempFile("faultline-plan-", ".json");
     Files.writeString(plan, new PlanJson().write(candidate.plan()));
     return new PlannedRun(candidate, plan);
@@ -36,7 +37,7 @@ record PlannedRun(Candidate candidate, Path plan) implements AutoCloseable {
    *
    * @param runs the parent directory of run directories
    */
-  RunSetup prepare(Path runs) {
+  public RunSetup prepare(Path runs) {
     Scenario scenario = candidate.with(FaultSettings.PLAN, plan).scenario();
     return RunSetup.of(scenario, runs, reproductionCommand(scenario));
   }

@@ -1,7 +1,7 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
@@ -78,15 +78,25 @@ record Reproduction(
     return Duration.ofNanos(history.timeNanos(lastEvent()) - beginNanos);
   }
 
-  /** Returns the index of the event that completed the first violation. */
-  int lastEvent() {
-    return results.stream()
-        .filter(result -> result.verdict() instanceof Verdict.Invalid)
-        .flatMap(result -> result.violations().stream())
-        .filter(finding -> !finding.events().isEmpty())
-        .mapToInt(finding -> history.indexOf(finding.events().getLast()))
-        .filter(index -> index >= 0)
-        .min()
-        .orElse(history.size() - 1);
+  private int lastEvent() {
+    return violation().lastEvent();
+  }
+
+  Violation violation() {
+    return Violation.first(history, results).orElseThrow();
+  }
+
+  /** Returns the ids of the plan's steps that had not begun when the violation was complete. */
+  List<String> lateSteps() {
+    int last = lastEvent();
+    List<String> begun =
+        FaultWindows.of(history).windows().stream()
+            .filter(fault -> fault.startEvent() <= last)
+            .map(FaultWindow::id)
+            .toList();
+    return candidate.plan().steps().stream()
+        .map(FaultStep::id)
+        .filter(id -> !begun.contains(id))
+        .toList();
   }
 }

@@ -94,6 +94,7 @@ final class ShrinkSearch {
    * smallest run.
    */
   Reproduction search() throws IOException, EnvironmentException {
+    dropLateFaults();
     while (!limit.isOver()) {
       long before = best.cost();
       reduceOnce();
@@ -104,7 +105,28 @@ final class ShrinkSearch {
         runsPerCandidate = Math.min(runsPerCandidate * Attempts.GROWTH, attempts.max());
       }
     }
+    dropLateFaults();
     return best;
+  }
+
+  /**
+   * Removes the faults that begin after the violation, which cannot have caused it. In simulation
+   * this takes one or two runs, so it is done even after the time limit.
+   */
+  private void dropLateFaults() throws IOException, EnvironmentException {
+    for (List<String> late = best.lateSteps();
+        !late.isEmpty() && !limit.isStopped();
+        late = best.lateSteps()) {
+      Candidate candidate = best.candidate();
+      boolean isDropped =
+          isSimulated()
+              ? accept(trials.replay(candidate.withoutSteps(late)))
+                  || accept(trials.replay(candidate.withoutStepsInSameSetup(late)))
+              : reproduces(candidate.withoutSteps(late));
+      if (!isDropped) {
+        return;
+      }
+    }
   }
 
   private void reduceOnce() throws IOException, EnvironmentException {
@@ -243,7 +265,11 @@ final class ShrinkSearch {
     if (limit.isOver()) {
       return false;
     }
-    Optional<Reproduction> shown = trials.reproduce(candidate, runsPerCandidate, best.cost());
+    return accept(trials.reproduce(candidate, runsPerCandidate, best.cost()));
+  }
+
+  /** Makes a successful trial the best run so far, and returns whether it was successful. */
+  private boolean accept(Optional<Reproduction> shown) {
     shown.ifPresent(smaller -> {
       String before = best.size();
       best = smaller;

@@ -10,7 +10,6 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.plan.FaultPlan;
-import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -27,7 +26,9 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     if (!(report.verdict() instanceof Verdict.Invalid)) {
       throw new UserError(
           report.directory().path().toString(),
-          "this run is " + report.verdict().word() + "; only an INVALID run can be minimized");
+          "this run is "
+              + report.verdict().word()
+              + "; only an INVALID run can be minimized or explained");
     }
     GivenOptions options = GivenOptions.read(report.directory().scenarioYaml());
     FaultPlan plan = RunSetup.readPlan(report.directory().planJson());
@@ -43,8 +44,9 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     return scenario().cluster().kind() == ClusterKind.SIMULATED;
   }
 
-  FindingKind kind() {
-    return FindingKind.allIn(report.results()).getFirst();
+  /** Returns a matcher for the run's first violation. */
+  public FindingMatcher matcher() {
+    return new FindingMatcher(report.history(), report.results());
   }
 
   /**

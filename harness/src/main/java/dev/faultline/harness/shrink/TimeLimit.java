@@ -36,6 +36,11 @@ public final class TimeLimit {
     }
   }
 
+  /** Returns whether {@link #stop} was called. */
+  synchronized boolean isStopped() {
+    return stopped;
+  }
+
   synchronized boolean isOver() {
     return stopped || System.nanoTime() - endNanos >= 0;
   }

@@ -12,7 +12,6 @@ import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Trials {
 
-  private final FindingKind kind;
+  private final FindingMatcher matcher;
   private final boolean simulated;
   private final Path out;
   private final TimeLimit limit;
@@ -46,12 +45,12 @@ final class Trials {
   private @Nullable RunReport kept;
 
   /**
-   * Creates a runner of trials for findings of the given kind.
+   * Creates a runner of trials for the finding that {@code matcher} recognizes.
    *
    * @param out the parent directory for runs on real clusters
    */
-  Trials(FindingKind kind, boolean simulated, Path out, TimeLimit limit) {
-    this.kind = kind;
+  Trials(FindingMatcher matcher, boolean simulated, Path out, TimeLimit limit) {
+    this.matcher = matcher;
     this.simulated = simulated;
     this.out = out;
     this.limit = limit;
@@ -62,8 +61,7 @@ final class Trials {
    * often if its simulated runs are short. An invalid candidate, such as one whose plan names
    * missing nodes, counts as not reproducing it.
    *
-   * @param maxCost the exclusive upper bound for the run's cost ({@linkplain Reproduction#cost
-   *     burden})
+   * @param maxCost the exclusive upper bound for the run's {@linkplain Reproduction#cost cost}
    */
   Optional<Reproduction> reproduce(Candidate candidate, int maxRuns, long maxCost)
       throws IOException, EnvironmentException {
@@ -106,6 +104,17 @@ final class Trials {
     return Optional.empty();
   }
 
+  /** Runs a simulated candidate once with its own seed, even if the time limit has passed. */
+  Optional<Reproduction> replay(Candidate candidate) throws IOException {
+    runs++;
+    try (PlannedRun planned = PlannedRun.of(candidate);
+        RunSetup preparation = planned.prepare(out)) {
+      return simulate(candidate, preparation, Long.MAX_VALUE);
+    } catch (UserError | EnvironmentException unused) {
+      return Optional.empty();
+    }
+  }
+
   private Optional<Reproduction> simulate(Candidate candidate, RunSetup preparation, long maxCost)
       throws IOException, EnvironmentException {
     SimulatedRun run = SimulatedRun.of(preparation.request());
@@ -135,7 +144,7 @@ final class Trials {
 
   private Optional<Reproduction> shown(
       Candidate candidate, History history, List<CheckResult> results, long maxCost) {
-    return kind.isIn(results)
+    return matcher.matches(history, results)
         ? Optional.of(new Reproduction(candidate, candidate.scenario(), history, results))
             .filter(shown -> shown.cost() < maxCost)
         : Optional.empty();

@@ -78,15 +78,15 @@ final class ShrunkRuns {
           new Candidate(read(drawn.request().scenario().toYaml()), drawn.request().plan())
               .with(FaultSettings.PLAN, "");
     }
-    FindingKind kind = FindingKind.allIn(run.run().results()).getFirst();
-    var trials = new Trials(kind, true, Path.of(""), new TimeLimit(Duration.ofHours(1)));
+    FindingMatcher matcher = new FindingMatcher(run.run().history(), run.run().results());
+    var trials = new Trials(matcher, true, Path.of(""), new TimeLimit(Duration.ofHours(1)));
     Reproduction first = trials.reproduce(candidate, FIRST_TRIES, Long.MAX_VALUE).orElseThrow();
     TimeLimit limit = new TimeLimit(time);
     var attempts = new ShrinkSearch.Attempts(1, 16);
     return new Small(
-        kind,
+        matcher.original().kind(),
         new ShrinkSearch(
-                first, new Trials(kind, true, Path.of(""), limit), attempts, limit, _ -> {})
+                first, new Trials(matcher, true, Path.of(""), limit), attempts, limit, _ -> {})
             .search());
   }
 

@@ -39,7 +39,7 @@ class ShrunkWorldsTest {
             Duration.ofMillis(500),
             world -> isAskedFor || world.faults().containsKey(fault));
     SimulatedRun watched = ShrunkRuns.again(small.shown().candidate(), new NodeStory());
-    assertThat(small.found().isIn(watched.results())).as("%s", small.found()).isTrue();
+    assertThat(FindingKind.allIn(watched.results())).startsWith(small.found());
     assertThat(FindingKind.allIn(watched.results()))
         .isEqualTo(FindingKind.allIn(small.shown().results()));
     assertThat(watched.history().size()).isEqualTo(small.shown().history().size());

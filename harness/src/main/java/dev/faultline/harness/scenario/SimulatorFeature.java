@@ -1,0 +1,34 @@
+package dev.faultline.harness.scenario;
+
+import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.plan.FaultPlan;
+import java.util.Locale;
+
+/**
+ * A part of the simulation of unmodified servers that is normally enabled only if the fault plan
+ * needs it. Disabling one changes the run from its start, so a tool that removes a fault from a
+ * plan keeps them enabled with {@code --always}.
+ */
+public enum SimulatorFeature {
+  /**
+   * The background faults that the seed selects. A plan needs a fault other than an upgrade to
+   * enable them.
+   */
+  BACKGROUND_FAULTS,
+  /** The interception of writes to files, which disk faults need. */
+  WRITE_TRACKING;
+
+  /** Returns whether {@code plan} enables this feature on a cluster of {@code nodes} nodes. */
+  public boolean isNeededBy(FaultPlan plan, int nodes) {
+    return switch (this) {
+      case BACKGROUND_FAULTS -> !plan.kinds().stream().allMatch(StandardFault.UPGRADE::equals);
+      case WRITE_TRACKING -> plan.needs(nodes).contains(Capability.DISK);
+    };
+  }
+
+  /** Returns the name that {@code --always} uses. */
+  public String word() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+}

@@ -1,0 +1,64 @@
+package dev.faultline.harness.shrink;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.SimulatorFeature;
+import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.PlanJson;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class LateFaultsTest {
+
+  /** This run violates an invariant within its first 100 ms, without any fault. */
+  private static final Path SCENARIO =
+      Path.of("src/test/resources/stories/acknowledge-before-flush/scenario.yaml");
+
+  private static final String PLAN =
+      """
+      {"version": 1, "steps": [
+        {"id": "early", "at": "0s", "for": "1s", "fault": "slow:one"},
+        {"id": "late", "at": "1500ms", "for": "100ms", "fault": "disk:slow"},
+        {"id": "next", "after": {"event": "fault-stopped", "step": "late"}, "for": "100ms", "fault": "pause:one"}]}
+      """;
+
+  private static Candidate candidate() throws Exception {
+    return new Candidate(GivenOptions.read(SCENARIO), new PlanJson().read(PLAN, "plan"))
+        .with(LoadSettings.DURATION, "2s");
+  }
+
+  @Test
+  void faultsAfterTheViolationAreRemovedEvenAfterTheTimeLimit() throws Exception {
+    Candidate candidate = candidate();
+    SimulatedRun run = ShrunkRuns.again(candidate, NodeWatch.NONE);
+    Reproduction first =
+        new Reproduction(candidate, candidate.scenario(), run.history(), run.results());
+    TimeLimit expired = new TimeLimit(Duration.ZERO);
+    var matcher = new FindingMatcher(run.history(), run.results());
+    var trials = new Trials(matcher, true, Path.of(""), expired);
+
+    Reproduction smallest =
+        new ShrinkSearch(first, trials, new ShrinkSearch.Attempts(1, 1), expired, _ -> {}).search();
+
+    assertThat(smallest.candidate().plan().steps()).map(FaultStep::id).containsExactly("early");
+    assertThat(smallest.violation().nanos()).isEqualTo(first.violation().nanos());
+  }
+
+  @Test
+  void removingStepsKeepsTheFeaturesOfTheSimulatorThatTheyEnabled() throws Exception {
+    Candidate withoutDisk = candidate().withoutStepsInSameSetup(List.of("late"));
+    Candidate empty = withoutDisk.withoutStepsInSameSetup(List.of("early"));
+
+    assertThat(withoutDisk.plan().steps()).map(FaultStep::id).containsExactly("early");
+    assertThat(withoutDisk.scenario().world().always())
+        .containsExactly(SimulatorFeature.WRITE_TRACKING);
+    assertThat(empty.scenario().world().always())
+        .containsExactlyInAnyOrder(SimulatorFeature.values());
+  }
+}
