@@ -59,6 +59,19 @@ public final class CrashModel implements Closeable {
     }
   }
 
+  /** Observes the changes that are announced to a model. */
+  public interface Listener {
+
+    /**
+     * Called before a change.
+     *
+     * @param call {@code write}, {@code resize}, {@code create}, {@code remove} or {@code rename}
+     * @param file the path that the caller gave; for a rename, the new one
+     * @param offset the start of a write, or the new size of a resized file
+     */
+    void beforeChange(String call, Path file, long offset, long length) throws IOException;
+  }
+
   private sealed interface Part {}
 
   private record Entries(long mark) implements Part {}
@@ -71,6 +84,7 @@ public final class CrashModel implements Closeable {
   private final WritebackOrder order;
   private final DataFile.Opener opener;
   private final UnsyncedEntries entries;
+  private Listener listener = (call, file, offset, length) -> {};
 
   /** The files that are dirty or mapped, by inode number, oldest first. */
   private final Map<Long, UnsyncedFile> files = new LinkedHashMap<>();
@@ -86,6 +100,11 @@ public final class CrashModel implements Closeable {
     this.opener = opener;
     this.entries =
         new UnsyncedEntries(this.directory.resolveSibling(this.directory.getFileName() + ".attic"));
+  }
+
+  /** Replaces the observer of changes. Initially there is none. */
+  public void setListener(Listener observer) {
+    listener = observer;
   }
 
   /** Returns the real path of the data directory. */
@@ -112,11 +131,14 @@ public final class CrashModel implements Closeable {
    */
   public void beforeWrite(Path file, long position, long length) throws IOException {
     UnsyncedFile log = log(file);
-    log.beforeWrite(position == END_OF_FILE ? log.size() : position, length);
+    long offset = position == END_OF_FILE ? log.size() : position;
+    listener.beforeChange("write", file, offset, length);
+    log.beforeWrite(offset, length);
   }
 
   /** Announces a truncate(2), which can also extend the file, or an open(2) with O_TRUNC. */
   public void beforeResize(Path file, long size) throws IOException {
+    listener.beforeChange("resize", file, size, 0);
     log(file).beforeResize(size, /* isAtomic= */ true);
   }
 
@@ -177,6 +199,7 @@ public final class CrashModel implements Closeable {
   public void beforeCreate(Path entry) throws IOException {
     settle();
     if (isEntry(entry)) {
+      listener.beforeChange("create", entry, 0, 0);
       entries.beforeCreate(entry);
     }
   }
@@ -185,6 +208,7 @@ public final class CrashModel implements Closeable {
   public void beforeRemove(Path entry) throws IOException {
     settle();
     if (isEntry(entry)) {
+      listener.beforeChange("remove", entry, 0, 0);
       entries.beforeRemove(entry);
     }
   }
@@ -202,6 +226,7 @@ public final class CrashModel implements Closeable {
   private void beforeRename(Path from, Path to, boolean isExchange) throws IOException {
     settle();
     if (isEntry(from) && isEntry(to)) {
+      listener.beforeChange("rename", to, 0, 0);
       entries.beforeRename(from, to, isExchange);
     } else if (isEntry(from) || isEntry(to)) {
       entries.commit(entries.mark()); // It cannot be undone, so neither can anything before it.

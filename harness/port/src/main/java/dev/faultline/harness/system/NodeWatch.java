@@ -13,4 +13,9 @@ public interface NodeWatch {
 
   /** Receives the next event. */
   void happened(NodeEvent event);
+
+  /** Returns whether this listener needs an event for each system call and each thread switch. */
+  default boolean observesThreads() {
+    return !equals(NONE);
+  }
 }

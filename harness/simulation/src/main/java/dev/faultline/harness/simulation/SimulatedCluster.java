@@ -128,6 +128,7 @@ public final class SimulatedCluster extends VirtualCluster {
     this.random = random;
     this.world = world;
     this.watch = watch;
+    network.setTracer(Tracer.of(watch));
     this.ambush = new TargetedFaults(this, options.electionTimeout());
     this.blackouts = new CrashAfterWrite(this);
     this.coups = new LeaderChurn(this, options.electionTimeout());
@@ -260,6 +261,10 @@ public final class SimulatedCluster extends VirtualCluster {
     int erasures = from.erasures() + host.erasures();
     return () -> {
       if (!host.isUnplugged() && from.erasures() + host.erasures() == erasures) {
+        if (watch instanceof Tracer) {
+          watch.happened(
+              new TraceEvent.MessageArrived(scheduler.nowNanos(), to, from.name, message));
+        }
         host.let(new Arrival(host, from.name, message));
         ambush.heard(host, message);
       }

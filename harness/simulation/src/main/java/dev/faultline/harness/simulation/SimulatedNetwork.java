@@ -64,6 +64,7 @@ public final class SimulatedNetwork {
   private boolean deaf;
 
   private long sent;
+  private @Nullable Tracer tracer;
 
   private record Hit(Link link, LinkEffect effect) {}
 
@@ -83,6 +84,24 @@ public final class SimulatedNetwork {
   /** Applies the latency and background fault rates in {@code settings}. */
   public void become(SimulatorFaultRates settings) {
     world = settings;
+    if (tracer != null) {
+      tracer.onRates(settings);
+    }
+  }
+
+  /** Lets {@code observer}, unless it is null, see and suppress random delays and losses. */
+  public void setTracer(@Nullable Tracer observer) {
+    tracer = observer;
+  }
+
+  private boolean allows(InjectedFault.Kind kind, String from, String to, long nanos) {
+    return tracer == null
+        || tracer.allows(new InjectedFault(scheduler.nowNanos(), kind, from, to, nanos));
+  }
+
+  /** Returns a random delay of {@code nanos}, or 0 if the tracer suppresses it. */
+  private long randomDelay(String from, String to, long nanos) {
+    return allows(InjectedFault.Kind.DELAY, from, to, nanos) ? nanos : 0;
   }
 
   /** Returns the injector of faults into the calls on TCP connections. */
@@ -156,12 +175,12 @@ public final class SimulatedNetwork {
     LinkState state = link == null ? LinkState.HEALTHY : state(link);
     if (count(link, LinkEffect.DROP, state.cut())
         || isLost(from, to)
-        || hits(SimulatorFault.LOSS, kind)) {
+        || (hits(SimulatorFault.LOSS, kind) && allows(InjectedFault.Kind.DROP, from, to, 0))) {
       return;
     }
     long delayNanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
     if (hits(SimulatorFault.DELAY, kind)) {
-      delayNanos += random.nextLong(world.longestDelayNanos());
+      delayNanos += randomDelay(from, to, random.nextLong(world.longestDelayNanos()));
     }
     if (count(link, LinkEffect.RESET, breaks(state, delayNanos))) {
       return;
@@ -217,10 +236,12 @@ public final class SimulatedNetwork {
     }
     long nanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
     if (world.brings(SimulatorFault.LOSS, random)) {
-      nanos += SENT_AGAIN_AFTER_NANOS;
+      nanos += randomDelay(link.from(), link.to(), SENT_AGAIN_AFTER_NANOS);
     }
     if (world.brings(SimulatorFault.DELAY, random)) {
-      nanos += Math.min(random.nextLong(world.longestDelayNanos()), SENT_AGAIN_AFTER_NANOS);
+      long delayNanos =
+          Math.min(random.nextLong(world.longestDelayNanos()), SENT_AGAIN_AFTER_NANOS);
+      nanos += randomDelay(link.from(), link.to(), delayNanos);
     }
     return OptionalLong.of(nanos);
   }

@@ -92,6 +92,7 @@ final class LinuxMachine implements NodeMachine {
             surroundings.settings().calm(),
             surroundings.breaksDisks() || surroundings.settings().share(SimulatorFault.FLICKER) > 0,
             setup.powerFails());
+    disk.trace(setup.node(), surroundings, surroundings.scheduler()::nowNanos);
   }
 
   @Override

@@ -3,6 +3,8 @@ package dev.faultline.harness.simulation.kernel;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.nemeses.CallInjector;
+
+import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.nemeses.Link;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,6 +31,7 @@ public final class LoopbackNetwork {
   private final Ports<UdpSocket> datagrams = new Ports<>();
   private final SocketPaths paths = new SocketPaths();
   private final Set<String> unplugged = new LinkedHashSet<>();
+  private @Nullable SocketTracer tracer;
 
   /**
    * Creates a network with no sockets.
@@ -48,6 +51,16 @@ public final class LoopbackNetwork {
 
   public Scheduler scheduler() {
     return scheduler;
+  }
+
+  /** Reports all traffic between nodes to {@code observer}. Call it before creating sockets. */
+  public void setTracer(Tracer observer) {
+    tracer = new SocketTracer(observer, now);
+    links.setTracer(observer);
+  }
+
+  @Nullable SocketTracer tracer() {
+    return tracer;
   }
 
   long now() {

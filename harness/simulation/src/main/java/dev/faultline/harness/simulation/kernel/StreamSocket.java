@@ -81,6 +81,9 @@ public final class StreamSocket extends NetworkSocket {
   /** Applies call faults to this connection; null if both ends are on the same node. */
   private CallInjector.@Nullable Connection calls;
 
+  /** The number of the connection in the trace, or 0 if there is no tracer. */
+  private int connection;
+
   private Scheduler.@Nullable Timer givesUp;
 
   /** The pending errno that the next call reports (SO_ERROR), or 0. */
@@ -207,6 +210,10 @@ public final class StreamSocket extends NetworkSocket {
     Link link = dialler.link();
     own.calls = link == null ? null : network.calls().connection(link, own::resetBothEnds);
     dialler.calls = own.calls;
+
+    SocketTracer tracer = network.tracer();
+    own.connection = tracer == null ? 0 : tracer.nextConnection();
+    dialler.connection = own.connection;
     own.lane.send(0, dialler::connected);
     pending.add(own);
     changed();
@@ -362,6 +369,11 @@ public final class StreamSocket extends NetworkSocket {
       return from.hasRemaining() ? -Errno.EAGAIN : 0;
     }
     byte[] piece = Bytes.take(from, count);
+    Runnable arrival = () -> to.arrived(piece);
+    SocketTracer tracer = network.tracer();
+    if (tracer != null) {
+      arrival = tracer.send(connection, !isAccepted, this, to, piece, arrival);
+    }
     if (calls != null) {
       CallInjector.Action action =
           isAccepted ? calls.reply() : calls.request(ByteBuffer.wrap(piece), network.now());
@@ -371,7 +383,7 @@ public final class StreamSocket extends NetworkSocket {
       lane.hold(action.delayNanos());
     }
     to.unread += count;
-    lane.send(count, () -> to.arrived(piece));
+    lane.send(count, arrival);
     return count;
   }
 
@@ -405,6 +417,10 @@ public final class StreamSocket extends NetworkSocket {
     boolean wasFull = unread >= WINDOW_BYTES;
     int count = received.read(to);
     unread -= count;
+    SocketTracer tracer = network.tracer();
+    if (tracer != null) {
+      tracer.read(connection, /* isFromClient= */ isAccepted, this, count);
+    }
     if (wasFull && peer != null) {
       peer.changed(POLLOUT);
     }

@@ -199,8 +199,14 @@ public final class UdpSocket extends NetworkSocket {
   }
 
   private void sendTo(UdpSocket to, Datagram sent) {
+    Runnable arrival = () -> to.arrived(sent);
+    SocketTracer tracer = network.tracer();
     network.deliver(
-        LoopbackNetwork.link(owner(), to.owner()), sent.data().length, () -> to.arrived(sent));
+        LoopbackNetwork.link(owner(), to.owner()),
+        sent.data().length,
+        tracer == null
+            ? arrival
+            : tracer.send(tracer.nextConnection(), true, this, to, sent.data(), arrival));
   }
 
   /** Handles an ICMP "port unreachable" error, which is reported only to a connected socket. */

@@ -6,6 +6,7 @@ import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.system.Membership;
 import dev.faultline.harness.system.NodeAddresses;
@@ -83,6 +84,9 @@ public abstract class ClientHost implements AutoCloseable {
         new SimulatedNetwork(
             anyThread, surroundings.chance("network"), surroundings.settings().calm());
     this.network = new LoopbackNetwork(anyThread, links, now);
+    if (surroundings.watch() instanceof Tracer tracer) {
+      network.setTracer(tracer);
+    }
   }
 
   final SimulatedNetwork links() {

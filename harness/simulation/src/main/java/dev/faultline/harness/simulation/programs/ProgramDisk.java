@@ -3,15 +3,20 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.crash.CrashModel;
 import dev.faultline.harness.crash.DataFile;
 import dev.faultline.harness.crash.WritebackOrder;
+import dev.faultline.harness.simulation.InjectedFault;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The disk of a simulated machine that runs an unmodified program: its injected faults, and the
@@ -34,6 +39,7 @@ public abstract class ProgramDisk {
   private DiskState faults = DiskState.GOOD;
   private int writesSinceSync;
   private boolean hasReturnedError;
+  private @Nullable DiskTracer tracer;
 
   /**
    * Creates a disk without faults.
@@ -56,6 +62,14 @@ public abstract class ProgramDisk {
     this.world = world;
     this.tracksWrites = tracksWrites;
     this.onPowerLoss = onPowerLoss;
+  }
+
+  /** Reports this disk's events under the name {@code node}, if the run has a {@link Tracer}. */
+  public final void trace(String node, Surroundings run, LongSupplier now) {
+    if (run.watch() instanceof Tracer observer) {
+      tracer = new DiskTracer(observer, node, model.directory(), now);
+      model.setListener(tracer);
+    }
   }
 
   /** Returns whether changes must be reported to the {@link #model} before they happen. */
@@ -139,25 +153,40 @@ public abstract class ProgramDisk {
 
   /** Requests a power loss, which takes place in a later task of the event loop. */
   protected final void requestPowerLoss() {
-    onPowerLoss.run();
+    if (tracer == null || tracer.allows(InjectedFault.Kind.POWER_LOSS, 0)) {
+      onPowerLoss.run();
+    }
   }
 
   // Syncs.
 
   /** Returns what an fsync(2) covers. {@code link} is the descriptor's entry in {@code /proc}. */
   public final CrashModel.Sync syncOfFile(Path link) throws IOException {
-    return tracksWrites
-        ? model.beginSync(Files.readSymbolicLink(link), CrashModel.inode(link))
-        : CrashModel.Sync.NONE;
+    return traced(
+        link,
+        tracksWrites
+            ? model.beginSync(Files.readSymbolicLink(link), CrashModel.inode(link))
+            : CrashModel.Sync.NONE);
   }
 
   /** Like {@link #syncOfFile}, for a write with O_DSYNC, which syncs only what it has written. */
   public final CrashModel.Sync syncOfRange(Path link, long position, long length)
       throws IOException {
-    return tracksWrites
-        ? model.beginRangeSync(
-            Files.readSymbolicLink(link), CrashModel.inode(link), position, length)
-        : CrashModel.Sync.NONE;
+    return traced(
+        link,
+        tracksWrites
+            ? model.beginRangeSync(
+                Files.readSymbolicLink(link), CrashModel.inode(link), position, length)
+            : CrashModel.Sync.NONE);
+  }
+
+  private CrashModel.Sync traced(Path file, CrashModel.Sync sync) throws IOException {
+    return tracer == null ? sync : tracer.beginSync(sync, file);
+  }
+
+  /** Returns a random stall of {@code nanos}, or 0 if the tracer suppresses it. */
+  protected final long stall(long nanos) {
+    return tracer == null || tracer.allows(InjectedFault.Kind.STALL, nanos) ? nanos : 0;
   }
 
   /** Returns the mappings of this disk's files in a range of memory; see {@link SharedMapping}. */
@@ -175,7 +204,7 @@ public abstract class ProgramDisk {
       sync =
           sync.and(model.beginRangeSync(each.file(), each.inode(), each.position(), each.length()));
     }
-    return sync;
+    return mappings.isEmpty() ? sync : traced(mappings.getFirst().file(), sync);
   }
 
   /** Makes the changes that a sync covers durable. Returns false if an injected fault fails it. */
@@ -185,6 +214,9 @@ public abstract class ProgramDisk {
       model.fail(sync);
     } else {
       model.complete(sync);
+    }
+    if (tracer != null) {
+      tracer.endSync(sync, !faults.failing());
     }
     return !faults.failing();
   }
@@ -212,7 +244,12 @@ public abstract class ProgramDisk {
 
   /** Undoes a random part of the unsynced changes. Half of the planned power losses undo all. */
   public void losePower() throws IOException {
-    model.losePower(random, /* losesAll= */ faults.forgetful() && random.nextBoolean());
+    boolean losesAll = faults.forgetful() && random.nextBoolean();
+    if (tracer == null) {
+      model.losePower(random, losesAll);
+    } else {
+      tracer.losePower(() -> model.losePower(random, losesAll));
+    }
   }
 
   /** Releases the disk's host resources. */

@@ -337,7 +337,9 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     syncs++;
     countSync();
     long stallNanos =
-        world().brings(SimulatorFault.STALL, random()) ? random().nextLong(LONGEST_STALL_NANOS) : 0;
+        world().brings(SimulatorFault.STALL, random())
+            ? stall(random().nextLong(LONGEST_STALL_NANOS))
+            : 0;
     long endNanos = System.nanoTime() + random().nextLong(world().syncNanos()) + 1 + stallNanos;
     if (canLosePower) {
       mayLosePower();

@@ -52,6 +52,7 @@ final class JavaMachine implements NodeMachine {
                 || around.settings().share(SimulatorFault.FLICKER) > 0
                 || around.settings().share(SimulatorFault.BLACKOUT) > 0,
             setup.powerFails());
+    disk.trace(setup.node(), around, world::now);
   }
 
   @Override

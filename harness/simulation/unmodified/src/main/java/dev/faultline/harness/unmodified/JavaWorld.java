@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.programs.ProgramCluster;
 import dev.faultline.harness.system.NodeEvent;
@@ -124,6 +125,9 @@ final class JavaWorld implements Hooks.World {
     this.seed = seed;
     this.absences = absences;
     this.watch = watch;
+    if (watch instanceof Tracer tracer) {
+      tracer.addStackSource(() -> running == null ? List.of() : JavaStacks.current());
+    }
   }
 
   /**
@@ -298,7 +302,7 @@ final class JavaWorld implements Hooks.World {
     }
     Statics.countSteps(steps(process())); // In case a native frame prevents the yield.
     if (Statics.loading == 0) {
-      if (!watch.equals(NodeWatch.NONE)) {
+      if (watch.observesThreads()) {
         String place = Loop.place(new Throwable().getStackTrace());
         watch.happened(
             new NodeEvent.LostTurn(now(), process().name(), running().numbered(), place));
@@ -419,7 +423,7 @@ final class JavaWorld implements Hooks.World {
   }
 
   private void emitScheduled(SimulatedThread next) {
-    if (!watch.equals(NodeWatch.NONE)) {
+    if (watch.observesThreads()) {
       watch.happened(new NodeEvent.Ran(scheduler.nowNanos(), next.process.name(), next.numbered()));
     }
   }

@@ -88,7 +88,7 @@ public final class LinuxDisk extends ProgramDisk {
    */
   public long beginSyncNanos() {
     countSync();
-    long stallNanos = world().brings(SimulatorFault.STALL, random()) ? stallNanos() : 0;
+    long stallNanos = world().brings(SimulatorFault.STALL, random()) ? stall(stallNanos()) : 0;
     if (tracksWrites()) {
       mayLosePower();
     }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -67,6 +68,27 @@ public final class AddressSpace {
             : binary.locate(address - mapping.start + mapping.offset, address, memory);
     locations.put(address, location);
     return location;
+  }
+
+  /** Returns the functions of the mapped file {@code inProcess}, by their first addresses. */
+  SortedMap<Long, StackFrame> functions(
+      Path inProcess, int tid, Memory memory, Function<Path, @Nullable Binary> binaries) {
+    readMappings(tid);
+    Path path = onHost.apply(inProcess);
+    SortedMap<Long, StackFrame> functions = new TreeMap<>();
+    for (Mapping mapping : mappings.values()) {
+      Binary binary = path.equals(mapping.path) ? binaries.apply(path) : null;
+      if (binary != null) {
+        for (long offset :
+            binary.functionOffsets(mapping.offset, mapping.start, memory).toArray()) {
+          long address = mapping.start + offset - mapping.offset;
+          if (offset >= mapping.offset && address < mapping.end) {
+            functions.put(address, binary.locate(offset, address, memory).frames.getLast());
+          }
+        }
+      }
+    }
+    return functions;
   }
 
   private @Nullable Mapping mappingAt(long address) {

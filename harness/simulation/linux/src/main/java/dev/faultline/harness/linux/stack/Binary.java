@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** An executable or a shared library, and what has been looked up in its tables so far. */
@@ -36,6 +37,20 @@ final class Binary {
       locations.put(offset, location);
     }
     return location;
+  }
+
+  /**
+   * Returns the file offsets at which functions with names begin.
+   *
+   * @param offset any offset within code, which a process has mapped at {@code mappedAt}
+   */
+  LongStream functionOffsets(long offset, long mappedAt, Memory memory) {
+    var _ = locate(offset, mappedAt, memory); // Loads the tables.
+    LongStream entries =
+        goTable != null
+            ? goTable.entries()
+            : symbols != null ? symbols.entries() : LongStream.empty();
+    return entries.map(file::offsetOf);
   }
 
   private Location lookUp(long address, long bias, Memory memory) {

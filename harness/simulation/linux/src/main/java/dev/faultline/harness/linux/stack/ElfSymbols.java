@@ -6,6 +6,7 @@ import dev.faultline.harness.linux.stack.ElfFile.Section;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** The functions in a file's {@code .symtab}, or else in its {@code .dynsym}. */
@@ -48,6 +49,11 @@ final class ElfSymbols {
     }
     sorted = Arrays.copyOf(functions, found);
     Arrays.sort(sorted);
+  }
+
+  /** Returns the first address of each function. */
+  LongStream entries() {
+    return Arrays.stream(sorted).map(each -> each >>> INDEX_BITS);
   }
 
   /** Returns the demangled name of the function that contains {@code address}, or null. */

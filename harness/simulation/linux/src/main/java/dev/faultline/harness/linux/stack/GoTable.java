@@ -8,6 +8,8 @@ import dev.faultline.harness.simulation.sites.StackFrame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -220,6 +222,11 @@ final class GoTable {
   }
 
   // The index of functions.
+
+  /** Returns the first address of each function. */
+  LongStream entries() {
+    return IntStream.range(0, functionCount).mapToLong(this::entry);
+  }
 
   private long word(int offset) {
     return new Cursor(table, offset).unsigned(format.wordBytes);

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,6 +63,11 @@ public final class Unwinder {
     }
     return stacks.computeIfAbsent(
         locations, all -> all.stream().flatMap(each -> each.frames.stream()).toList());
+  }
+
+  /** Returns the functions of a file that a thread has mapped, by their first addresses. */
+  public SortedMap<Long, StackFrame> functions(Tracee tracee, Path file, AddressSpace space) {
+    return space.functions(file, tracee.tid(), new Memory(tracee), this::binary);
   }
 
   private @Nullable Binary binary(Path path) {

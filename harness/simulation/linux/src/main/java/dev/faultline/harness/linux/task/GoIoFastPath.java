@@ -6,9 +6,11 @@ import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLRDHUP;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import dev.faultline.harness.linux.fs.FdTable;
 import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.Tracee;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.PipeEnd;
 import dev.faultline.harness.simulation.kernel.StreamSocket;
@@ -30,11 +32,17 @@ public final class GoIoFastPath {
 
   private static final int MAX_FDS = 16;
 
+  /** The virtual time that page.s charges for a read or a write. */
+  private static final long CALL_NANOS = 200;
+
   // Offsets and sizes in the node's data area. They must match page.s.
+  private static final int ELAPSED = 0;
   private static final int QUEUED = 96;
   private static final int FILES = 3072;
   private static final int QUEUE = 1 << 15;
   private static final int QUEUE_BYTES = 1 << 15;
+  private static final int MAX_QUEUED_WRITE_BYTES = 8192;
+  private static final int MAX_QUEUE_START = 24_560;
   private static final int INPUT = 1 << 16;
   private static final int INPUT_BYTES = 1 << 12;
 
@@ -79,6 +87,9 @@ public final class GoIoFastPath {
    */
   private final int[] table = new int[MAX_FDS * ENTRY];
 
+  /** The descriptors whose writes stop for {@link #queueStoppedWrite} instead of being queued. */
+  private final List<Integer> stopping = new ArrayList<>();
+
   GoIoFastPath(FdTable files, Refusals refusals) {
     this.refusals = refusals;
     this.files = files;
@@ -106,6 +117,7 @@ public final class GoIoFastPath {
 
   /** Writes the state and readable data of the cached descriptors to {@code page}. */
   void publish(MemorySegment page) {
+    stopping.clear();
     if (seenVersion != files.version()) {
       seenVersion = files.version();
       used.removeIf(each -> files.get(each.number) != each.file);
@@ -144,8 +156,51 @@ public final class GoIoFastPath {
     return HAS_DATA;
   }
 
+  /**
+   * Makes the writes that {@code page} would queue stop instead, until the next {@link #publish}.
+   */
+  void stopWrites(MemorySegment page) {
+    for (int entry = 0; entry < table.length; entry += ENTRY) {
+      long accepts = FILES + (long) (entry + ACCEPTS_WRITES) * Integer.BYTES;
+      if (page.get(JAVA_INT, accepts) == 1) {
+        page.set(JAVA_INT, accepts, 0);
+        stopping.add(table[entry]);
+      }
+    }
+  }
+
+  /**
+   * Does what page.s would have done with a write that has stopped because of {@link #stopWrites}.
+   * Returns false if it would have made a real system call, and otherwise true: the caller must
+   * then skip the call, and let it return {@code length}.
+   */
+  boolean queueStoppedWrite(MemorySegment page, Tracee tracee, int fd, long address, long length) {
+    int at = page.get(JAVA_INT, QUEUED);
+    if (!stopping.contains(fd)
+        || length < 1
+        || length > MAX_QUEUED_WRITE_BYTES
+        || at > MAX_QUEUE_START) {
+      return false;
+    }
+    byte[] data = new byte[(int) length];
+    if (tracee.readSome(address, data) != length) {
+      return false;
+    }
+    page.set(JAVA_INT, QUEUE + at, fd);
+    page.set(JAVA_INT, QUEUE + at + Integer.BYTES, data.length);
+    MemorySegment.copy(data, 0, page, JAVA_BYTE, QUEUE + at + 2L * Integer.BYTES, data.length);
+    page.set(JAVA_INT, QUEUED, at + queuedBytes(data.length));
+    page.set(JAVA_LONG, ELAPSED, page.get(JAVA_LONG, ELAPSED) + CALL_NANOS);
+    return true;
+  }
+
+  private static int queuedBytes(int length) {
+    return (2 * Integer.BYTES + length + Long.BYTES - 1) & -Long.BYTES;
+  }
+
   /** Empties the descriptor table in {@code page}, so that every read and write stops. */
-  static void clear(MemorySegment page) {
+  void clear(MemorySegment page) {
+    stopping.clear();
     MemorySegment.copy(NO_FILES, 0, page, JAVA_INT, FILES, NO_FILES.length);
   }
 
@@ -173,7 +228,7 @@ public final class GoIoFastPath {
       byte[] data = page.asSlice(QUEUE + at + 2L * Integer.BYTES, length).toArray(JAVA_BYTE);
       file(fd).write(ByteBuffer.wrap(data));
       writes.written(fd, data);
-      at += (2 * Integer.BYTES + length + Long.BYTES - 1) & -Long.BYTES;
+      at += queuedBytes(length);
     }
   }
 

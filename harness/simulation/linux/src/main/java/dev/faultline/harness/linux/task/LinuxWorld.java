@@ -4,6 +4,7 @@ import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.TracerThread;
 import dev.faultline.harness.loop.VirtualScheduler;
+import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Schedules the threads of all Linux programs in a simulation, one at a time, as tasks of the
@@ -35,6 +37,7 @@ public final class LinuxWorld implements AutoCloseable {
   private final RandomGenerator random;
   private final NodeWatch watch;
   private final boolean emitsEvents;
+  private final @Nullable ThreadTracer threadTracer;
   private final SharedPage page;
   private final BusyLoopWatchdog watchdog = new BusyLoopWatchdog();
   private final TracerThread tracer = new TracerThread(watchdog::usedNanos);
@@ -65,7 +68,9 @@ public final class LinuxWorld implements AutoCloseable {
     this.scheduler = scheduler;
     this.random = random;
     this.watch = watch;
-    this.emitsEvents = !watch.equals(NodeWatch.NONE);
+    this.emitsEvents = watch.observesThreads();
+    this.threadTracer =
+        watch instanceof Tracer observer ? new ThreadTracer(observer, stacks, scheduler) : null;
     this.calls = calls;
     this.page = SharedPage.create(folder);
     this.lifecycle = new ProcessLifecycle(this, page);
@@ -180,7 +185,11 @@ public final class LinuxWorld implements AutoCloseable {
         continue;
       }
       next.setReady(false);
-      run(next);
+      if (threadTracer == null) {
+        run(next);
+      } else {
+        threadTracer.trace(next, this::run);
+      }
     } while (!scheduler.isTaskDue());
     scheduleTurn();
   }
@@ -252,6 +261,9 @@ public final class LinuxWorld implements AutoCloseable {
                 if (emitsEvents) {
                   emitEvent(thread, SyscallFormatter.ofWrite(fd, data));
                 }
+                if (threadTracer != null) {
+                  threadTracer.onQueuedWriteApplied();
+                }
               });
     }
     page.takeWakes(
@@ -260,10 +272,16 @@ public final class LinuxWorld implements AutoCloseable {
             futexes.wake(new FutexWord(thread, address, /* isPrivate= */ true), maxWoken));
   }
 
+  /** Handles a stop that only a tracer has caused, and returns whether {@code stop} was one. */
+  boolean absorbsStop(LinuxThread thread, int stop) {
+    return threadTracer != null
+        && threadTracer.absorbs(thread, stop, page.data(thread.process().node().slot()));
+  }
+
   /** Makes all reads and writes stop until the next slice, since descriptors may have changed. */
   void disableFastPath(LinuxThread thread) {
     if (thread.process().isGo()) {
-      GoIoFastPath.clear(page.data(thread.process().node().slot()));
+      thread.process().goFastPath().clear(page.data(thread.process().node().slot()));
     }
   }
 
@@ -278,6 +296,9 @@ public final class LinuxWorld implements AutoCloseable {
     page.beginSlice(node.slot(), wallNanos, monotonicNanos, thread.process().idleEpollFd());
     if (thread.process().isGo()) {
       thread.process().goFastPath().publish(page.data(node.slot()));
+    }
+    if (threadTracer != null) {
+      threadTracer.beforeResume(thread, page.data(node.slot()));
     }
     watchdog.begin(thread);
     boolean keepsRunning = lifecycle.runToNextCall(thread);

@@ -99,6 +99,9 @@ public final class ProcessLifecycle {
               ? resumeIntoExec(thread)
               : thread.tracee.resume(Tracee.Until.SECCOMP, signal);
       signal = 0;
+      if (world.absorbsStop(thread, stop)) {
+        continue;
+      }
       if (stop == Tracee.SECCOMP_STOP) {
         thread.beginCall();
         if (thread.isKnown() && SeccompFilter.UNSUPPORTED.contains(thread.syscall())) {

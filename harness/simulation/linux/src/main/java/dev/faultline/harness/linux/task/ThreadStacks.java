@@ -3,9 +3,11 @@ package dev.faultline.harness.linux.task;
 import dev.faultline.harness.linux.stack.AddressSpace;
 import dev.faultline.harness.linux.stack.Unwinder;
 import dev.faultline.harness.simulation.sites.StackFrame;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.WeakHashMap;
 
 /** Takes the stacks of the threads of one {@link LinuxWorld}, on its tracer thread. */
@@ -24,12 +26,19 @@ final class ThreadStacks {
     if (registers.length == 0) {
       return List.of();
     }
+    return unwinder.unwind(thread.tracee, registers, thread.isInCall(), space(thread));
+  }
+
+  /** Returns the functions of a file that {@code thread} has mapped, by their first addresses. */
+  SortedMap<Long, StackFrame> functions(LinuxThread thread, Path file) {
+    return unwinder.functions(thread.tracee, file, space(thread));
+  }
+
+  private AddressSpace space(LinuxThread thread) {
     LinuxNode node = thread.process().node();
-    AddressSpace space =
-        spaces
-            .computeIfAbsent(node, _ -> new HashMap<>())
-            .computeIfAbsent(
-                thread.process().addressSpace(), _ -> new AddressSpace(node.view()::onHost));
-    return unwinder.unwind(thread.tracee, registers, thread.isInCall(), space);
+    return spaces
+        .computeIfAbsent(node, _ -> new HashMap<>())
+        .computeIfAbsent(
+            thread.process().addressSpace(), _ -> new AddressSpace(node.view()::onHost));
   }
 }

@@ -1,0 +1,80 @@
+package dev.faultline.harness.simulation.kernel;
+
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.Tracer;
+import java.util.function.LongSupplier;
+
+/** Reports the data that the sockets of different nodes exchange to a {@link Tracer}. */
+final class SocketTracer {
+
+  private final Tracer tracer;
+  private final LongSupplier now;
+  private int connections;
+  private int segments;
+
+  SocketTracer(Tracer tracer, LongSupplier now) {
+    this.tracer = tracer;
+    this.now = now;
+  }
+
+  /** Returns the number of a new connection. */
+  int nextConnection() {
+    return ++connections;
+  }
+
+  /** Reports that a segment is sent, and returns an action that runs and reports its arrival. */
+  Runnable send(
+      int connection,
+      boolean isFromClient,
+      NetworkSocket from,
+      NetworkSocket to,
+      byte[] data,
+      Runnable arrival) {
+    String sender = from.owner().name();
+    String receiver = to.owner().name();
+    if (sender.equals(receiver)) {
+      return arrival;
+    }
+    int id = segments++;
+    TraceEvent.Flow flow =
+        new TraceEvent.Flow(
+            connection,
+            from instanceof UdpSocket,
+            isFromClient,
+            sender,
+            from.local().getPort(),
+            receiver,
+            to.local().getPort());
+    tracer.happened(new TraceEvent.SegmentSent(now.getAsLong(), sender, id, flow, data));
+    return new Arrival(id, to, arrival);
+  }
+
+  private final class Arrival implements Runnable {
+
+    private final int id;
+    private final NetworkSocket receiver;
+    private final Runnable delivery;
+
+    Arrival(int id, NetworkSocket receiver, Runnable delivery) {
+      this.id = id;
+      this.receiver = receiver;
+      this.delivery = delivery;
+    }
+
+    @Override
+    public void run() {
+      if (!receiver.isClosed()) {
+        tracer.happened(
+            new TraceEvent.SegmentArrived(now.getAsLong(), receiver.owner().name(), id));
+      }
+      delivery.run();
+    }
+  }
+
+  /** Reports that a program has consumed {@code count} bytes from {@code reader}. */
+  void read(int connection, boolean isFromClient, NetworkSocket reader, int count) {
+    tracer.happened(
+        new TraceEvent.BytesRead(
+            now.getAsLong(), reader.owner().name(), connection, isFromClient, count));
+  }
+}

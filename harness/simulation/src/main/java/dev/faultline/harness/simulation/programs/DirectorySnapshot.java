@@ -1,0 +1,160 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.simulation.TraceEvent.ByteRange;
+import dev.faultline.harness.simulation.TraceEvent.FileLoss;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The contents of the regular files below a directory at one moment. Comparing the snapshots before
+ * and after a power loss shows exactly what it discarded, including stores to memory mappings.
+ */
+final class DirectorySnapshot {
+
+  private static final int BLOCK_BYTES = 4096;
+  private static final byte[] ZEROS = new byte[BLOCK_BYTES];
+
+  /** Larger files are skipped. They are preallocated, and reading them would take too long. */
+  private static final long MAX_FILE_BYTES = 1L << 31;
+
+  /** Differences that are closer than this form one range, since some bytes match by chance. */
+  private static final int MAX_GAP_BYTES = 64;
+
+  private static final int SAMPLE_BYTES = 160;
+
+  /**
+   * The contents of a file.
+   *
+   * @param size its size, or -1 if it does not exist
+   * @param blocks the blocks that are not all zeros, by offset, padded to {@link #BLOCK_BYTES}
+   */
+  private record Contents(long size, SortedMap<Long, byte[]> blocks) {
+
+    static final Contents ABSENT = new Contents(-1, new TreeMap<>());
+
+    byte[] block(long offset) {
+      return blocks.getOrDefault(offset, ZEROS);
+    }
+  }
+
+  private final Path directory;
+  private final SortedMap<String, Contents> files = new TreeMap<>();
+
+  DirectorySnapshot(Path directory) throws IOException {
+    this.directory = directory;
+    try (Stream<Path> all = Files.walk(directory)) {
+      for (Path file : all.toList()) {
+        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
+            && Files.isReadable(file)
+            && Files.size(file) <= MAX_FILE_BYTES) {
+          files.put(directory.relativize(file).toString(), read(file));
+        }
+      }
+    }
+  }
+
+  private static Contents read(Path file) throws IOException {
+    SortedMap<Long, byte[]> blocks = new TreeMap<>();
+    byte[] buffer = new byte[64 * BLOCK_BYTES];
+    long size = 0;
+    try (InputStream in = Files.newInputStream(file)) {
+      for (int count; (count = in.readNBytes(buffer, 0, buffer.length)) > 0; size += count) {
+        Arrays.fill(buffer, count, buffer.length, (byte) 0);
+        for (int at = 0; at < count; at += BLOCK_BYTES) {
+          if (!Arrays.equals(buffer, at, at + BLOCK_BYTES, ZEROS, 0, BLOCK_BYTES)) {
+            blocks.put(size + at, Arrays.copyOfRange(buffer, at, at + BLOCK_BYTES));
+          }
+        }
+      }
+    }
+    return new Contents(size, blocks);
+  }
+
+  /** Returns the files that differ in the later snapshot {@code after}, sorted by name. */
+  List<FileLoss> lossesIn(DirectorySnapshot after) {
+    SortedSet<String> names = new TreeSet<>(files.keySet());
+    names.addAll(after.files.keySet());
+    List<FileLoss> losses = new ArrayList<>();
+    for (String name : names) {
+      Contents written = files.getOrDefault(name, Contents.ABSENT);
+      Contents left = after.files.getOrDefault(name, Contents.ABSENT);
+      List<ByteRange> ranges = lostRanges(written, left);
+      if (written.size != left.size || !ranges.isEmpty()) {
+        byte[] sample = ranges.isEmpty() ? new byte[0] : sample(written, ranges.getFirst());
+        losses.add(new FileLoss(name, written.size, left.size, ranges, sample));
+      }
+    }
+    return losses;
+  }
+
+  private static List<ByteRange> lostRanges(Contents written, Contents left) {
+    long common = Math.max(0, Math.min(written.size, left.size));
+    SortedSet<Long> offsets = new TreeSet<>(written.blocks.keySet());
+    offsets.addAll(left.blocks.keySet());
+    List<ByteRange> ranges = new ArrayList<>();
+    for (long offset : offsets.headSet(common)) {
+      byte[] before = written.block(offset);
+      byte[] after = left.block(offset);
+      for (int i = Arrays.mismatch(before, after); i >= 0 && i < BLOCK_BYTES; i++) {
+        if (before[i] != after[i] && offset + i < common) {
+          add(ranges, offset + i, offset + i + 1);
+        }
+      }
+    }
+    if (written.size > common) {
+      add(ranges, common, written.size);
+    }
+    return ranges;
+  }
+
+  private static void add(List<ByteRange> ranges, long from, long to) {
+    boolean extendsLast = !ranges.isEmpty() && from - ranges.getLast().to() < MAX_GAP_BYTES;
+    ranges.add(new ByteRange(extendsLast ? ranges.removeLast().from() : from, to));
+  }
+
+  private static byte[] sample(Contents contents, ByteRange range) {
+    byte[] sample = new byte[(int) Math.min(SAMPLE_BYTES, range.to() - range.from())];
+    for (int i = 0; i < sample.length; i++) {
+      long at = range.from() + i;
+      sample[i] = contents.block(at - at % BLOCK_BYTES)[(int) (at % BLOCK_BYTES)];
+    }
+    return sample;
+  }
+
+  /** Gives the file {@code name} the contents that it has in this snapshot, or removes it. */
+  void restore(String name) throws IOException {
+    Path file = directory.resolve(name);
+    for (Path each = file; !each.equals(directory); each = each.resolveSibling("")) {
+      if (Files.isSymbolicLink(each)) {
+        return; // The power loss restored a link, which may lead out of the directory.
+      }
+    }
+    Contents contents = files.get(name);
+    if (contents == null) {
+      Files.deleteIfExists(file);
+      return;
+    }
+    Files.createDirectories(file.resolveSibling(""));
+    try (RandomAccessFile out = new RandomAccessFile(file.toFile(), "rw")) {
+      out.setLength(0);
+      for (Map.Entry<Long, byte[]> block : contents.blocks.entrySet()) {
+        out.seek(block.getKey());
+        out.write(block.getValue());
+      }
+      out.setLength(contents.size);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.crash.CrashModel;
+import dev.faultline.harness.simulation.InjectedFault;
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.Tracer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Reports the changes, syncs and power losses of one {@link ProgramDisk} to a {@link Tracer}. */
+final class DiskTracer implements CrashModel.Listener {
+
+  /** Discards unsynced changes. */
+  interface PowerLoss {
+    void apply() throws IOException;
+  }
+
+  private record PendingSync(CrashModel.Sync sync, long id) {}
+
+  private final Tracer tracer;
+  private final String node;
+  private final Path directory;
+  private final LongSupplier now;
+  private final List<PendingSync> pending = new ArrayList<>();
+  private long syncs;
+
+  DiskTracer(Tracer tracer, String node, Path directory, LongSupplier now) {
+    this.tracer = tracer;
+    this.node = node;
+    this.directory = directory;
+    this.now = now;
+  }
+
+  @Override
+  public void beforeChange(String call, Path file, long offset, long length) throws IOException {
+    tracer.happened(
+        new TraceEvent.FileChanged(now.getAsLong(), node, call, name(file), offset, length));
+  }
+
+  /** Returns the name in the data directory of a path, which may be a link in {@code /proc}. */
+  private String name(Path path) throws IOException {
+    Path file =
+        path.startsWith("/proc") && Files.isSymbolicLink(path)
+            ? Files.readSymbolicLink(path)
+            : path;
+    if (!file.startsWith(directory)) {
+      return file.toString();
+    }
+    return file.equals(directory) ? "." : directory.relativize(file).toString();
+  }
+
+  /** Reports that {@code sync} begins, and returns an equivalent one for {@link #endSync}. */
+  CrashModel.Sync beginSync(CrashModel.Sync sync, Path file) throws IOException {
+    CrashModel.Sync unique = sync.and(CrashModel.Sync.NONE);
+    pending.add(new PendingSync(unique, ++syncs));
+    tracer.happened(new TraceEvent.SyncBegan(now.getAsLong(), node, syncs, name(file)));
+    return unique;
+  }
+
+  void endSync(CrashModel.Sync sync, boolean succeeded) {
+    for (int i = 0; i < pending.size(); i++) {
+      if (pending.get(i).sync.equals(sync)) {
+        tracer.happened(
+            new TraceEvent.SyncEnded(now.getAsLong(), node, pending.remove(i).id, succeeded));
+        return;
+      }
+    }
+  }
+
+  /** Returns whether the tracer allows a fault of this disk that the simulator has just chosen. */
+  boolean allows(InjectedFault.Kind kind, long durationNanos) {
+    return tracer.allows(new InjectedFault(now.getAsLong(), kind, node, "", durationNanos));
+  }
+
+  /** Applies a power loss, and then restores each file whose loss the tracer suppresses. */
+  void losePower(PowerLoss powerLoss) throws IOException {
+    DirectorySnapshot before = new DirectorySnapshot(directory);
+    powerLoss.apply();
+    pending.clear();
+    long nanos = now.getAsLong();
+    List<TraceEvent.FileLoss> losses = before.lossesIn(new DirectorySnapshot(directory));
+    tracer.happened(new TraceEvent.PowerLost(nanos, node, losses));
+    for (TraceEvent.FileLoss loss : losses) {
+      if (!tracer.allows(
+          new InjectedFault(nanos, InjectedFault.Kind.LOST_WRITE, node, loss.file(), 0))) {
+        before.restore(loss.file());
+      }
+    }
+  }
+}
