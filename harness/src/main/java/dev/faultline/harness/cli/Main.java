@@ -55,6 +55,7 @@ public final class Main {
         InitCommand.class,
         HuntCommand.class,
         ShrinkCommand.class,
+        ExplainCommand.class,
         ConfirmCommand.class,
         CheckCommand.class,
         ReportCommand.class,

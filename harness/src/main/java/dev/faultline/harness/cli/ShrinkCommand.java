@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     name = "shrink",
     description = {
       "Minimize a failing run and explain it step by step.",
-      "Repeats the run with fewer faults, nodes, clients and operations for as long as the same kind of violation occurs. The smallest run is stored with story.txt, an annotated trace of the events that led to the violation."
+      "Repeats the run with fewer faults, nodes, clients and operations for as long as the same violation occurs. The smallest run is stored with story.txt, an annotated trace of the events that led to the violation."
     },
     footer = {
       "Examples:",
@@ -80,10 +80,10 @@ final class ShrinkCommand extends FaultlineCommand {
   record NotReproduced(int version, String verdict, String reason) {}
 
   /**
-   * Returns the run to minimize. Run directories are named by start time, so names give their
-   * order.
+   * Resolves the argument RUN, with 'latest' looked up in {@code out}. Run directories are named by
+   * start time, so names give their order.
    */
-  private Path directory() throws IOException {
+  static Path failingRun(Path run, Path out) throws IOException {
     if (!run.toString().equals(LATEST)) {
       return CampaignDirectory.lastFinding(run).orElse(run);
     }
@@ -104,7 +104,7 @@ final class ShrinkCommand extends FaultlineCommand {
     if (tries < 1) {
       throw mistake("--tries must be at least 1");
     }
-    StoredFinding finding = StoredFinding.read(directory());
+    StoredFinding finding = StoredFinding.read(failingRun(run, out));
     boolean simulated = finding.isSimulated();
     if (simulated && PatchedJvmCommand.isNeededFor(finding.scenario())) {
       return PatchedJvmCommand.run(spec);

@@ -65,7 +65,9 @@ public record Violation(History history, FindingKind kind, Finding finding) {
         .filter(index -> event >= 0 && (index == event || history.counterpart(index) == event))
         .findFirst()
         .or(() ->
-            all.stream().filter(this::hasResult).max(Comparator.comparingInt(history::counterpart)));
+            all.stream()
+                .filter(this::hasResult)
+                .max(Comparator.comparingInt(history::counterpart)));
   }
 
   private boolean hasResult(int invocation) {

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param clock relates the wall clock, which nodes use in their logs, to the run's clock
  */
-record NodeLogs(Path directory, WallReading clock) {
+public record NodeLogs(Path directory, WallReading clock) {
 
   private static final Pattern TIME =
       Pattern.compile("(?<!\\d)((?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d)(?:[.,](\\d{1,9}))?(?!\\d)");
@@ -63,14 +63,14 @@ record NodeLogs(Path directory, WallReading clock) {
    *
    * @param at microseconds on the run's clock; null if the log has no timestamp up to this line
    */
-  record Line(String node, @Nullable Long at, String text) {}
+  public record Line(String node, @Nullable Long at, String text) {}
 
   /**
    * The log lines that a page includes, in time order.
    *
    * @param omitted how many more lines the logs have
    */
-  record Excerpt(List<Line> lines, long omitted) {
+  public record Excerpt(List<Line> lines, long omitted) {
 
     static final Excerpt EMPTY = new Excerpt(List.of(), 0);
   }
@@ -90,7 +90,7 @@ record NodeLogs(Path directory, WallReading clock) {
   }
 
   /** Returns up to {@code maxLines} lines of {@code nodes}, those closest to {@code focusNanos}. */
-  Excerpt around(List<String> nodes, long focusNanos, int maxLines) throws IOException {
+  public Excerpt around(List<String> nodes, long focusNanos, int maxLines) throws IOException {
     PriorityQueue<RawLine> furthestFirst =
         new PriorityQueue<>(
             Comparator.<RawLine>comparingLong(line -> -line.distanceTo(focusNanos))

@@ -103,6 +103,11 @@ final class OperationColumns implements PageFile.Columns {
     return Arrays.binarySearch(invocations, index);
   }
 
+  /** Returns the index in the history at which the operation in {@code row} was invoked. */
+  int invocation(int row) {
+    return invocations[row];
+  }
+
   @Override
   public void writeTo(OutputStream out) throws IOException {
     differences(out, history::place);

@@ -18,6 +18,7 @@ import dev.faultline.results.RunSummary;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.VersionTimeline;
 import dev.faultline.results.WallReading;
+import dev.faultline.results.explain.ExplanationFiles;
 import dev.faultline.results.text.ScreenStyle;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,9 @@ public final class RunPage {
   /** Campaigns keep many reports of valid runs, whose logs are rarely read. */
   private static final int MAX_LOG_LINES_IF_VALID = 1_000;
 
+  private static final int MAX_DETAILS = 10_000;
+  private static final int MAX_DETAILS_IF_VALID = 2_000;
+
   /**
    * Matches one step of an annotated trace, such as {@code " 1.234 s n1 leads in term 2"}, with any
    * continuation lines.
@@ -64,6 +68,8 @@ public final class RunPage {
           "timeline.js",
           "tables.js",
           "browser.js",
+          "explain.js",
+          "details.js",
           "report.js");
 
   private RunPage() {}
@@ -144,6 +150,10 @@ public final class RunPage {
         }
       }
     }
+    ExplainedRun explained =
+        logs.isEmpty()
+            ? ExplainedRun.NONE
+            : ExplainedRun.read(new ExplanationFiles(new RunDirectory(run.directory())));
     RunStory story =
         new RunStory(
             summary,
@@ -174,9 +184,25 @@ public final class RunPage {
             ErrorGroup.allIn(history),
             steps,
             logs.isEmpty() ? NodeLogs.Excerpt.EMPTY : excerpt(logs.get(), run, shown),
-            columns.names());
+            columns.names(),
+            details(run, columns, shown),
+            explained.explanation(),
+            explained.messages());
     String title = summary.verdict() + " " + summary.name();
     new PageFile(title, words, SCRIPTS, story, columns).write(file);
+  }
+
+  /**
+   * Returns the details of the operations around the first violation, or else of the first ones.
+   */
+  private static OperationDetails details(
+      FinishedRun run, OperationColumns columns, List<RunStory.Violation> violations) {
+    Integer focus = violations.isEmpty() ? null : violations.getFirst().last();
+    return OperationDetails.around(
+        run.history(),
+        columns,
+        focus == null ? 0 : focus,
+        run.summary().verdict().equals("VALID") ? MAX_DETAILS_IF_VALID : MAX_DETAILS);
   }
 
   /** Returns the log lines around the first violation, or else those at the end of the run. */

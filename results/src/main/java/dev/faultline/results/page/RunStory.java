@@ -9,6 +9,8 @@ import dev.faultline.results.FaultDescription;
 import dev.faultline.results.NodeRole;
 import dev.faultline.results.RunSummary;
 import dev.faultline.results.VersionTimeline;
+import dev.faultline.results.explain.Explanation;
+import dev.faultline.results.explain.Message;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  *     releases
  * @param violations the violations, the most important first
  * @param steps the annotated trace that leads to the finding; empty unless the run was shrunk
+ * @param explanation null unless the run was explained
+ * @param messages the messages that explaining the run captured. Like {@code explanation}, they
+ *     have times in nanoseconds.
  */
 record RunStory(
     RunSummary run,
@@ -47,7 +52,10 @@ record RunStory(
     List<ErrorGroup> errors,
     List<Step> steps,
     NodeLogs.Excerpt logs,
-    OperationColumns.Names names) {
+    OperationColumns.Names names,
+    OperationDetails details,
+    @Nullable Explanation explanation,
+    List<Message> messages) {
 
   record Check(String checker, String verdict, String summary) {}
 

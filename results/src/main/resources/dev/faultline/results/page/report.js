@@ -13,12 +13,14 @@ let story, ops, timeline, browser, logView;
     timeline = timed ? new Timeline() : null;
     browser = new HistoryBrowser();
     logView = story.logs.lines.length ? new LogView() : null;
+    const steps = story.explanation?.story.map(({ nanos, text }) => ({ at: (nanos / 1e9).toFixed(3), what: text })) ?? story.steps;
     page.replaceChildren(...[
       verdictHead(),
-      story.steps.length > 0 && section("story", "Steps that led to the violation", "From the smallest run that reproduces it.",
-        $("ol", {}, story.steps.map(({ at, what }) => $("li", { class: what.startsWith("=>") ? "end" : what.startsWith("fault:") || what.startsWith("over:") ? "fault" : "" },
+      steps.length > 0 && section("story", "Steps that led to the violation", story.steps.length ? "From the smallest run that reproduces it." : "",
+        $("ol", {}, steps.map(({ at, what }) => $("li", { class: what.startsWith("=>") ? "end" : what.startsWith("fault:") || what.startsWith("over:") ? "fault" : "" },
           $("time", {}, at), $("span", {}, what.replace(/^=> /, "")))))),
       story.violations.slice(0, 1).map(violation => new Proof(violation, 0).element),
+      story.explanation && explanationSections(story.explanation),
       story.violations.length > 1 && section("also", "Other violations", "",
         story.violations.slice(1).map((violation, i) => new Proof(violation, i + 1).element),
         story.violationsLeftOut > 0 && $("p", { class: "note" }, `results.json has ${plural(story.violationsLeftOut, "more violation")}.`)),
@@ -29,6 +31,7 @@ let story, ops, timeline, browser, logView;
       errorTable(),
       browser.element,
       checkTable(),
+      new OperationPanel().element,
       !story.foreign && $("footer", {}, story.roughly && zeroMicros !== null && "This run did not record the wall clock, so UTC times may be off by 0.2 s. ", `Seed ${story.run.seed} · Faultline ${story.run.faultline} · ${[story.run.system, story.run.cluster, story.run.links].filter(Boolean).join(", ")} · workload ${story.run.workload}`)
     ].flat().filter(Boolean));
     const wanted = /^#op=(\d+)$/.exec(location.hash), row = wanted ? ops.rowAt(Number(wanted[1])) : -1;

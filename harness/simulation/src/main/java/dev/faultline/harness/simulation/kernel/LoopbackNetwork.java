@@ -2,9 +2,8 @@ package dev.faultline.harness.simulation.kernel;
 
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.simulation.SimulatedNetwork;
-import dev.faultline.nemeses.CallInjector;
-
 import dev.faultline.harness.simulation.Tracer;
+import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.Link;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,0 +1,120 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.shrink.PlannedRun;
+import dev.faultline.harness.simulation.InjectedFault;
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.Tracer;
+import dev.faultline.harness.simulation.sites.SourceLines;
+import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.results.explain.Explanation.Stack;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Replays a run of Linux programs once more, to record which functions ran in a few intervals.
+ *
+ * <p>The stack of the thread that sends a response rarely contains the code that computed it: in
+ * most servers, the handler has returned by then. The intervals are known only after the first
+ * replay, so this takes a second one, which ends with the last interval.
+ */
+final class CallRecorder implements Tracer {
+
+  /**
+   * An interval of one node, on the run's clock.
+   *
+   * @param toNanos a time at which the node sends a message
+   */
+  record Interval(String node, long fromNanos, long toNanos, String title) {}
+
+  private final List<CallWindow> windows;
+  private final long lastNanos;
+  private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+  private final List<TraceEvent.FunctionEntered> calls = new ArrayList<>();
+
+  /** The windows that ended with a message, as in the first replay. */
+  private final List<CallWindow> confirmed = new ArrayList<>();
+
+  private CallRecorder(List<CallWindow> windows) {
+    this.windows = windows;
+    this.lastNanos = windows.stream().mapToLong(CallWindow::toNanos).max().orElseThrow();
+  }
+
+  /**
+   * Returns a call tree for each interval in which functions with names ran.
+   *
+   * @param end abandons the replay when it completes
+   */
+  static List<Stack> record(
+      Replay replay, List<Interval> intervals, SourceLines lines, CompletableFuture<?> end)
+      throws IOException, EnvironmentException {
+    if (replay.platform() != Platform.LINUX_SIMULATOR || intervals.isEmpty() || end.isDone()) {
+      return List.of();
+    }
+    long offset = replay.offsetNanos();
+    CallRecorder recorder =
+        new CallRecorder(
+            intervals.stream()
+                .map(each ->
+                    new CallWindow(each.node, offset + each.fromNanos, offset + each.toNanos))
+                .toList());
+    try (PlannedRun planned = PlannedRun.of(replay.candidate());
+        RunSetup setup = planned.prepare(Path.of(""))) {
+      var unused =
+          SimulatedRun.of(
+              setup.request().with(recorder), CompletableFuture.anyOf(end, recorder.done));
+    }
+    List<Stack> trees = new ArrayList<>();
+    for (int i = 0; i < intervals.size(); i++) {
+      Interval interval = intervals.get(i);
+      List<String> tree = recorder.tree(recorder.windows.get(i), lines);
+      if (!tree.isEmpty()) {
+        trees.add(new Stack(interval.fromNanos, interval.node, interval.title, tree));
+      }
+    }
+    return trees;
+  }
+
+  private List<String> tree(CallWindow window, SourceLines lines) {
+    List<TraceEvent.FunctionEntered> within =
+        calls.stream()
+            .filter(
+                call -> confirmed.contains(window) && window.contains(call.node(), call.nanos()))
+            .toList();
+    // One lookup for all frames is much faster than one per stack.
+    var unused = lines.resolve(within.stream().flatMap(call -> call.stack().stream()).toList());
+    CallTree tree = new CallTree();
+    within.forEach(call -> tree.add(lines.resolve(call.stack())));
+    return tree.lines();
+  }
+
+  @Override
+  public List<CallWindow> callWindows() {
+    return windows;
+  }
+
+  @Override
+  public boolean allows(InjectedFault fault) {
+    return true;
+  }
+
+  @Override
+  public void happened(NodeEvent event) {
+    if (event instanceof TraceEvent.FunctionEntered call) {
+      calls.add(call);
+    } else if (event instanceof TraceEvent.SegmentSent) {
+      windows.stream()
+          .filter(window -> window.node().equals(event.node()) && window.toNanos() == event.nanos())
+          .forEach(confirmed::add);
+    }
+    if (event.nanos() > lastNanos) {
+      done.complete(true);
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.harness.simulation.InjectedFault;
+import dev.faultline.harness.simulation.MachineEvent;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.Tracer;
+import dev.faultline.harness.simulation.programs.ClientHost;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.harness.system.NodeWatch;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Records the network traffic, disk calls and random faults of a replay, without changing it. All
+ * analysis happens afterwards, because these methods can run on the threads of a simulated server.
+ */
+final class Capture implements Tracer {
+
+  /** The limit for the memory that the events take. Later events are dropped. */
+  private static final long MAX_BYTES = 200_000_000;
+
+  private static final int BYTES_PER_EVENT = 100;
+
+  /**
+   * A recorded event.
+   *
+   * @param nanos its time on the run's clock
+   * @param stack the stack of the thread that caused it; empty if it is unknown
+   */
+  record Entry(long nanos, NodeEvent event, List<StackFrame> stack) {}
+
+  private final long offsetNanos;
+  private final long violationNanos;
+  private final NodeWatch story;
+  private final List<Entry> entries = new ArrayList<>();
+  private final List<InjectedFault> faults = new ArrayList<>();
+  private final Set<SimulatorFault> enabledFaults = EnumSet.noneOf(SimulatorFault.class);
+  private final List<Supplier<List<StackFrame>>> stackSources = new ArrayList<>();
+  private final Runnable onViolation;
+  private boolean isPastViolation;
+  private long bytes;
+  private long lastNanos;
+
+  /**
+   * Creates an empty capture.
+   *
+   * @param offsetNanos the simulator's time at which the run's clock shows 0
+   * @param violationNanos the time on the run's clock after which no stacks or faults are needed
+   * @param story receives all events that an ordinary watch would
+   * @param onViolation runs once, at the first event after the violation
+   */
+  Capture(long offsetNanos, long violationNanos, NodeWatch story, Runnable onViolation) {
+    this.onViolation = onViolation;
+    this.offsetNanos = offsetNanos;
+    this.violationNanos = violationNanos;
+    this.story = story;
+  }
+
+  @Override
+  public void happened(NodeEvent event) {
+    if (!isPastViolation && event.nanos() - offsetNanos > violationNanos) {
+      isPastViolation = true;
+      onViolation.run();
+    }
+    if (!(event instanceof TraceEvent)) {
+      story.happened(event);
+    }
+    boolean isNeeded =
+        event instanceof TraceEvent
+            || event instanceof NodeEvent.Sent
+            || event instanceof MachineEvent.LostPower;
+    if (isNeeded && !isTruncated()) {
+      lastNanos = event.nanos() - offsetNanos;
+      bytes += BYTES_PER_EVENT;
+      bytes += event instanceof TraceEvent.SegmentSent segment ? segment.data().length : 0;
+      entries.add(new Entry(lastNanos, event, needsStack(event) ? stack() : List.of()));
+    }
+  }
+
+  private boolean needsStack(NodeEvent event) {
+    return !isPastViolation
+        && !event.node().equals(ClientHost.NAME)
+        && (event instanceof TraceEvent.SegmentSent
+            || event instanceof TraceEvent.FileChanged
+            || event instanceof TraceEvent.SyncBegan);
+  }
+
+  private List<StackFrame> stack() {
+    for (Supplier<List<StackFrame>> source : stackSources) {
+      List<StackFrame> stack = source.get();
+      if (!stack.isEmpty()) {
+        return stack;
+      }
+    }
+    return List.of();
+  }
+
+  @Override
+  public boolean allows(InjectedFault fault) {
+    if (fault.nanos() - offsetNanos <= violationNanos) {
+      faults.add(fault);
+    }
+    return true;
+  }
+
+  @Override
+  public void onRates(SimulatorFaultRates rates) {
+    enabledFaults.addAll(rates.faults().keySet());
+  }
+
+  @Override
+  public boolean capturesStacks() {
+    return !isPastViolation;
+  }
+
+  @Override
+  public void addStackSource(Supplier<List<StackFrame>> source) {
+    stackSources.add(source);
+  }
+
+  /** Returns the events in the order in which they happened. */
+  List<Entry> entries() {
+    return entries;
+  }
+
+  /** Returns the random faults before the violation. Their times are the simulator's. */
+  List<InjectedFault> faults() {
+    return faults;
+  }
+
+  /** Returns the background faults that were enabled at any time. */
+  Set<SimulatorFault> enabledFaults() {
+    return enabledFaults;
+  }
+
+  /** Returns whether events were dropped because the run is too large. */
+  boolean isTruncated() {
+    return bytes > MAX_BYTES;
+  }
+
+  /** Returns the time of the last recorded event, on the run's clock. */
+  long lastNanos() {
+    return lastNanos;
+  }
+}

@@ -1,0 +1,93 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The reassembled bytes of a TCP connection or a datagram, with the time of each byte. */
+record CapturedConnection(int number, Direction fromClient, Direction fromServer) {
+
+  /** One write to a socket. */
+  static final class Segment {
+    final long sentNanos;
+    final TraceEvent.Flow flow;
+    final byte[] data;
+    final List<StackFrame> stack;
+
+    /** When it reached an open socket; null if it never did. */
+    @Nullable Long arrivedNanos;
+
+    private Segment(Capture.Entry entry, TraceEvent.SegmentSent sent) {
+      this.sentNanos = entry.nanos();
+      this.flow = sent.flow();
+      this.data = sent.data();
+      this.stack = entry.stack();
+    }
+  }
+
+  /** The bytes that one side has sent. */
+  static final class Direction {
+
+    /** The segments, by the offset after their last byte. */
+    final NavigableMap<Integer, Segment> segments = new TreeMap<>();
+
+    /** The time of each read, by the offset up to which the receiver had then read. */
+    private final NavigableMap<Integer, Long> reads = new TreeMap<>();
+
+    byte[] bytes() {
+      ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+      segments.values().forEach(segment -> bytes.writeBytes(segment.data));
+      return bytes.toByteArray();
+    }
+
+    /** Returns when the receiver had read all bytes before {@code end}; null if it never did. */
+    @Nullable Long readNanos(int end) {
+      Map.Entry<Integer, Long> read = reads.ceilingEntry(end);
+      return read == null ? null : read.getValue();
+    }
+  }
+
+  /** Returns the connections on which data was sent, in the order of their first segments. */
+  static List<CapturedConnection> allIn(List<Capture.Entry> entries) {
+    Map<Integer, CapturedConnection> connections = new LinkedHashMap<>();
+    Map<Integer, Segment> segments = new LinkedHashMap<>();
+    for (Capture.Entry entry : entries) {
+      if (entry.event() instanceof TraceEvent.SegmentSent sent && sent.data().length > 0) {
+        Segment segment = new Segment(entry, sent);
+        segments.put(sent.id(), segment);
+        CapturedConnection connection =
+            connections.computeIfAbsent(
+                sent.flow().connection(),
+                number -> new CapturedConnection(number, new Direction(), new Direction()));
+        append(
+            connection.direction(sent.flow().isFromClient()).segments, sent.data().length, segment);
+      } else if (entry.event() instanceof TraceEvent.SegmentArrived arrived) {
+        Segment segment = segments.remove(arrived.id());
+        if (segment != null) {
+          segment.arrivedNanos = entry.nanos();
+        }
+      } else if (entry.event() instanceof TraceEvent.BytesRead read && read.count() > 0) {
+        CapturedConnection connection = connections.get(read.connection());
+        if (connection != null) {
+          append(connection.direction(read.isFromClient()).reads, read.count(), entry.nanos());
+        }
+      }
+    }
+    return new ArrayList<>(connections.values());
+  }
+
+  private static <T> void append(NavigableMap<Integer, T> byEnd, int length, T value) {
+    byEnd.put((byEnd.isEmpty() ? 0 : byEnd.lastKey()) + length, value);
+  }
+
+  Direction direction(boolean isFromClient) {
+    return isFromClient ? fromClient : fromServer;
+  }
+}

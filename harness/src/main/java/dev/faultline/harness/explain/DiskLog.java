@@ -1,0 +1,265 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.harness.explain.wire.ByteText;
+import dev.faultline.harness.simulation.MachineEvent;
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.TraceEvent.ByteRange;
+import dev.faultline.harness.simulation.TraceEvent.FileLoss;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.results.explain.Explanation.LostFile;
+import dev.faultline.results.explain.Explanation.Range;
+import dev.faultline.results.text.NumberText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The file changes, syncs and power losses of a replay, in the order in which they began. */
+final class DiskLog {
+
+  private static final int MAX_SHOWN_RANGES = 3;
+  private static final String SYNC = "sync";
+  private static final String WRITE = "write";
+
+  /** A change to a file, or a sync. */
+  static final class Call {
+    final long nanos;
+    final String node;
+    final String name;
+    final String file;
+    final long offset;
+    final long length;
+    final List<StackFrame> stack;
+
+    /** When a sync returned; null if it never did, or if this is not a sync. */
+    @Nullable Long endNanos;
+
+    boolean hasFailed;
+
+    private Call(Capture.Entry entry, String name, String file, long offset, long length) {
+      this.nanos = entry.nanos();
+      this.node = entry.event().node();
+      this.name = name;
+      this.file = file;
+      this.offset = offset;
+      this.length = length;
+      this.stack = entry.stack();
+    }
+
+    boolean isSync() {
+      return name.equals(SYNC);
+    }
+
+    boolean isWrite() {
+      return name.equals(WRITE);
+    }
+
+    /** Returns whether this is a sync that had succeeded by the time {@code by}. */
+    boolean hasSucceededBy(long by) {
+      return endNanos != null && endNanos <= by && !hasFailed;
+    }
+
+    String describe() {
+      return switch (name) {
+        case WRITE ->
+            "write %s, %s at offset %d".formatted(file, NumberText.count(length, "byte"), offset);
+        case "resize" -> "resize %s to %s".formatted(file, NumberText.count(offset, "byte"));
+        case "rename" -> "rename a file to " + file;
+        case SYNC ->
+            endNanos == null
+                ? "sync " + file + ", never returns"
+                : "sync %s, %s at %s"
+                    .formatted(file, hasFailed ? "fails" : "returns", NumberText.seconds(endNanos));
+        default -> name + " " + file;
+      };
+    }
+  }
+
+  /**
+   * What a power loss did to one file.
+   *
+   * @param change the first change that was lost, if it was observed
+   * @param sync the first sync of the file after that change, which cannot have succeeded
+   */
+  record Loss(LostFile file, Optional<Call> change, Optional<Call> sync) {}
+
+  /** A power loss of one node. */
+  record PowerLoss(long nanos, String node, List<Loss> losses) {}
+
+  private final List<Call> calls = new ArrayList<>();
+  private final List<PowerLoss> powerLosses = new ArrayList<>();
+
+  /** For each node, the index of its first call since its last power loss. */
+  private final Map<String, Integer> firstSincePowerLoss = new LinkedHashMap<>();
+
+  DiskLog(List<Capture.Entry> entries) {
+    Map<String, Call> pendingSyncs = new LinkedHashMap<>();
+    for (Capture.Entry entry : entries) {
+      switch (entry.event()) {
+        case TraceEvent.FileChanged change ->
+            calls.add(
+                new Call(entry, change.call(), change.file(), change.offset(), change.length()));
+        case TraceEvent.SyncBegan sync -> {
+          calls.add(new Call(entry, SYNC, sync.file(), 0, 0));
+          pendingSyncs.put(sync.node() + " " + sync.id(), calls.getLast());
+        }
+        case TraceEvent.SyncEnded end -> {
+          Call sync = pendingSyncs.remove(end.node() + " " + end.id());
+          if (sync != null) {
+            sync.endNanos = entry.nanos();
+            sync.hasFailed = !end.succeeded();
+          }
+        }
+        case TraceEvent.PowerLost lost -> addPowerLoss(entry.nanos(), lost.node(), lost.files());
+        case MachineEvent.LostPower lost ->
+            addPowerLoss(
+                entry.nanos(),
+                lost.node(),
+                lost.files().stream()
+                    .filter(MachineEvent.LeftFile::isTorn)
+                    .map(DiskLog::lostTail)
+                    .toList());
+        default -> {}
+      }
+    }
+  }
+
+  private static FileLoss lostTail(MachineEvent.LeftFile file) {
+    ByteRange tail = new ByteRange(file.sizeBytes(), file.writtenBytes());
+    return new FileLoss(
+        file.name(), file.writtenBytes(), file.sizeBytes(), List.of(tail), new byte[0]);
+  }
+
+  List<Call> calls() {
+    return calls;
+  }
+
+  List<PowerLoss> powerLosses() {
+    return powerLosses;
+  }
+
+  /** Returns the calls of {@code node} that began in a closed interval. */
+  List<Call> between(String node, long fromNanos, long toNanos) {
+    return calls.stream()
+        .filter(call -> call.node.equals(node) && fromNanos <= call.nanos && call.nanos <= toNanos)
+        .toList();
+  }
+
+  /** Returns whether a sync of its file that began after {@code change} succeeded by a time. */
+  boolean isSyncedBy(Call change, long nanos) {
+    return calls.subList(calls.indexOf(change), calls.size()).stream()
+        .takeWhile(call -> call.nanos <= nanos)
+        .anyMatch(call ->
+            call.node.equals(change.node)
+                && call.file.equals(change.file)
+                && call.hasSucceededBy(nanos));
+  }
+
+  private void addPowerLoss(long nanos, String node, List<FileLoss> files) {
+    boolean isRepeated = // A planned power loss reaches the disk once more after the kill.
+        powerLosses.stream().anyMatch(other -> other.nanos == nanos && other.node.equals(node));
+    if (isRepeated && files.isEmpty()) {
+      return;
+    }
+    List<Call> recent =
+        calls.subList(firstSincePowerLoss.getOrDefault(node, 0), calls.size()).stream()
+            .filter(call -> call.node.equals(node))
+            .toList();
+    firstSincePowerLoss.put(node, calls.size());
+    powerLosses.add(
+        new PowerLoss(nanos, node, files.stream().map(file -> loss(file, recent, nanos)).toList()));
+  }
+
+  private static Loss loss(FileLoss file, List<Call> recent, long nanos) {
+    List<Call> ofFile = recent.stream().filter(call -> call.file.equals(file.file())).toList();
+    int durable = 0;
+    for (int i = 0; i < ofFile.size(); i++) {
+      durable = ofFile.get(i).hasSucceededBy(nanos) ? i + 1 : durable;
+    }
+    // A later sync does not save data whose sync has failed, so then look further back.
+    Optional<Call> change =
+        ofFile.stream()
+            .skip(durable)
+            .filter(call -> isUndone(call, file))
+            .findFirst()
+            .or(() ->
+                ofFile.reversed().stream()
+                    .filter(call -> call.isWrite() && isUndone(call, file))
+                    .filter(unused -> ofFile.stream().anyMatch(call -> call.hasFailed))
+                    .findFirst());
+    Optional<Call> sync =
+        ofFile.stream()
+            .skip(change.map(ofFile::indexOf).orElse(durable))
+            .filter(call -> call.isSync() && !call.hasSucceededBy(nanos))
+            .findFirst();
+    LostFile lost =
+        new LostFile(
+            file.file(),
+            file.sizeBefore(),
+            file.sizeAfter(),
+            file.ranges().stream().map(range -> new Range(range.from(), range.to())).toList(),
+            ByteText.of(file.sample()),
+            change.map(call -> call.nanos).orElse(null),
+            sync.map(call -> call.nanos).orElse(null),
+            describe(file) + describeCalls(change, sync));
+    return new Loss(lost, change, sync);
+  }
+
+  private static boolean isUndone(Call call, FileLoss file) {
+    if (call.isWrite()) {
+      return file.ranges().stream()
+          .anyMatch(range -> call.offset < range.to() && range.from() - call.offset < call.length);
+    }
+    return switch (call.name) {
+      case "create" -> file.sizeAfter() < 0;
+      case "resize" -> file.sizeAfter() != file.sizeBefore();
+      default -> !call.isSync();
+    };
+  }
+
+  private static String describe(FileLoss file) {
+    if (file.sizeAfter() < 0) {
+      return "%s (%s) no longer exists."
+          .formatted(file.file(), NumberText.count(file.sizeBefore(), "byte"));
+    }
+    if (file.sizeBefore() < 0) {
+      return file.file() + " had been removed or renamed, and exists again.";
+    }
+    long lostBytes = file.ranges().stream().mapToLong(range -> range.to() - range.from()).sum();
+    String ranges =
+        file.ranges().stream()
+            .limit(MAX_SHOWN_RANGES)
+            .map(range -> "[" + range.from() + ", " + range.to() + ")")
+            .collect(Collectors.joining(", "));
+    String size =
+        "Its size went from %d to %d bytes.".formatted(file.sizeBefore(), file.sizeAfter());
+    return file.ranges().isEmpty()
+        ? file.file() + " has its earlier size. " + size
+        : "%s lost %s at offsets %s%s.%s"
+            .formatted(
+                file.file(),
+                NumberText.count(lostBytes, "byte"),
+                ranges,
+                file.ranges().size() > MAX_SHOWN_RANGES ? " and more" : "",
+                file.sizeBefore() == file.sizeAfter() ? "" : " " + size);
+  }
+
+  private static String describeCalls(Optional<Call> change, Optional<Call> sync) {
+    String first =
+        change
+            .map(call ->
+                " The first lost change is a %s at %s s."
+                    .formatted(call.name, NumberText.seconds(call.nanos)))
+            .orElse("");
+    return first
+        + sync.map(call ->
+                " A sync of the file began at %s s, and %s."
+                    .formatted(
+                        NumberText.seconds(call.nanos),
+                        call.hasFailed ? "failed" : "had not returned"))
+            .orElse(change.isPresent() ? " No sync of the file had begun since." : "");
+  }
+}

@@ -1,0 +1,213 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.shrink.FindingMatcher;
+import dev.faultline.harness.shrink.PlannedRun;
+import dev.faultline.harness.shrink.Violation;
+import dev.faultline.results.explain.Explanation.BranchPoint;
+import dev.faultline.results.explain.Explanation.Cause;
+import dev.faultline.results.explain.FailureRate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Runs variations of a replay, to find out which faults its violation needs and when the violation
+ * became inevitable.
+ *
+ * <p>Removing a fault changes the timing of everything after it, so one passing run proves little.
+ * Each {@link Suspect} is therefore compared with a control: runs that keep the fault, but make
+ * other random choices from the same moment on. The controls are also points of the curve that
+ * shows the failure rate over time. Further points bisect the steepest rise of that curve.
+ *
+ * <p>The next run always goes to the variation that has had the fewest, so the results are balanced
+ * whenever the time limit ends the experiments.
+ */
+final class Experiments {
+
+  private static final int MAX_BISECTIONS = 4;
+
+  /** The number of runs that each end of an interval needs before the interval is bisected. */
+  private static final int MIN_RUNS_TO_BISECT = 4;
+
+  private static final double MIN_RISE_TO_BISECT = 0.4;
+  private static final long MIN_INTERVAL_NANOS = 4_000_000;
+
+  /** Branches that are closer than this are shown as one point. */
+  private static final long SAME_TIME_NANOS = 500_000;
+
+  /** How much less often a variation runs once its suspect has proved unnecessary. */
+  private static final int REFUTED_WEIGHT = 3;
+
+  private final Replay replay;
+  private final FindingMatcher matcher;
+  private final LogAnalysis logs;
+  private final List<Suspect> suspects;
+
+  /** The variations that keep all faults, by the simulator's time at which they branch. */
+  private final NavigableMap<Long, Variation> branches = new TreeMap<>();
+
+  /** The times of the branches that are not only controls. */
+  private final SortedSet<Long> curve = new TreeSet<>();
+
+  private int bisections;
+  private int runs;
+
+  Experiments(Replay replay, FindingMatcher matcher, LogAnalysis logs) {
+    this.replay = replay;
+    this.matcher = matcher;
+    this.logs = logs;
+    this.suspects = Suspect.allIn(replay);
+    suspects.forEach(suspect -> addBranch(suspect.without().branchNanos()));
+    Violation violation = replay.violation();
+    long lastNanos =
+        violation
+            .impossibleInvocation()
+            .map(violation.history()::timeNanos)
+            .orElse(violation.nanos() - MIN_INTERVAL_NANOS);
+    addToCurve(replay.mainPhaseNanos());
+    addToCurve(Math.max(replay.mainPhaseNanos(), replay.offsetNanos() + lastNanos));
+  }
+
+  private void addBranch(long nanos) {
+    branches.computeIfAbsent(nanos, unused -> Variation.branch(replay.candidate(), nanos));
+  }
+
+  private void addToCurve(long nanos) {
+    addBranch(nanos);
+    curve.add(nanos);
+  }
+
+  /**
+   * Runs variations until all have had enough runs, or {@code end} completes.
+   *
+   * @param progress receives the number of runs after each
+   * @return whether all variations have had enough runs
+   */
+  boolean run(CompletableFuture<?> end, IntConsumer progress)
+      throws IOException, EnvironmentException {
+    for (Optional<Variation> next = next(); next.isPresent(); next = next()) {
+      if (end.isDone() || !runOnce(next.get(), end)) {
+        return false;
+      }
+      progress.accept(++runs);
+      bisect();
+    }
+    return true;
+  }
+
+  int runs() {
+    return runs;
+  }
+
+  private Optional<Variation> next() {
+    return Stream.concat(suspects.stream().map(Suspect::without), branches.values().stream())
+        .filter(Variation::needsRuns)
+        .min(Comparator.comparingInt(this::effort));
+  }
+
+  private int effort(Variation variation) {
+    int done = variation.rate().runs();
+    boolean isRefuted =
+        variation.removesFault()
+            ? variation.rate().failures() > 0
+            : !curve.contains(variation.branchNanos())
+                && suspects.stream()
+                    .map(Suspect::without)
+                    .filter(without -> without.branchNanos() == variation.branchNanos())
+                    .allMatch(without -> without.rate().failures() > 0);
+    return isRefuted ? REFUTED_WEIGHT * (done + 1) : done;
+  }
+
+  /** Returns false if the run was abandoned. */
+  private boolean runOnce(Variation variation, CompletableFuture<?> end)
+      throws IOException, EnvironmentException {
+    Path directory = Files.createTempDirectory("faultline-logs");
+    try (PlannedRun planned = PlannedRun.of(variation.nextRun());
+        RunSetup setup = planned.prepare(Path.of(""))) {
+      Optional<SimulatedRun> run =
+          SimulatedRun.of(setup.request().with(variation.watch()), directory, end);
+      if (run.isEmpty()) {
+        return false;
+      }
+      boolean hasFailed = matcher.hasSymptom(run.get().results());
+      boolean isInvalid = run.get().verdict() instanceof Verdict.Invalid;
+      variation.count(hasFailed, isInvalid);
+      if (hasFailed || !isInvalid) {
+        logs.addRun(directory, hasFailed, variation.removesFault());
+      }
+      return true;
+    } finally {
+      FileTree.delete(directory);
+    }
+  }
+
+  /** Adds a branch in the middle of the steepest rise, once the previous one has had some runs. */
+  private void bisect() {
+    if (bisections == MAX_BISECTIONS
+        || curve.stream().anyMatch(nanos -> rate(nanos).runs() < MIN_RUNS_TO_BISECT)) {
+      return;
+    }
+    Onset.steepest(points(MIN_RUNS_TO_BISECT))
+        .filter(onset -> onset.rise() >= MIN_RISE_TO_BISECT)
+        .filter(onset -> onset.after().nanos() - onset.before().nanos() >= MIN_INTERVAL_NANOS)
+        .ifPresent(onset -> {
+          bisections++;
+          addToCurve(replay.offsetNanos() + (onset.before().nanos() + onset.after().nanos()) / 2);
+        });
+  }
+
+  private FailureRate rate(long branchNanos) {
+    return Objects.requireNonNull(branches.get(branchNanos)).rate();
+  }
+
+  private List<BranchPoint> points(int minRuns) {
+    List<BranchPoint> points = new ArrayList<>();
+    branches.forEach((nanos, branch) -> {
+      long at = nanos - replay.offsetNanos();
+      boolean isAtSameTime = !points.isEmpty() && at - points.getLast().nanos() < SAME_TIME_NANOS;
+      FailureRate earlier = isAtSameTime ? points.removeLast().rate() : FailureRate.of(0, 0);
+      points.add(new BranchPoint(at, earlier.plus(branch.rate())));
+    });
+    return points.stream().filter(point -> point.rate().runs() >= minRuns).toList();
+  }
+
+  /** Returns the branch points that have had at least one run, in time order. */
+  List<BranchPoint> branchPoints() {
+    return points(1);
+  }
+
+  /** Returns the suspects that have had at least one run. */
+  List<Cause> causes() {
+    return suspects.stream()
+        .filter(suspect -> suspect.without().rate().runs() > 0)
+        .map(suspect ->
+            Cause.of(
+                suspect.description(),
+                rate(suspect.without().branchNanos()),
+                suspect.without().rate(),
+                suspect.without().otherViolations()))
+        .toList();
+  }
+
+  /** Returns whether no fault preceded the violation. */
+  boolean hasNoSuspects() {
+    return suspects.isEmpty();
+  }
+}

@@ -1,0 +1,319 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.explain.wire.ByteText;
+import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.shrink.FindingMatcher;
+import dev.faultline.harness.shrink.FindingShrinker;
+import dev.faultline.harness.shrink.FindingShrinker.MinimizedFinding;
+import dev.faultline.harness.shrink.StoredFinding;
+import dev.faultline.harness.shrink.TimeLimit;
+import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.simulation.sites.SourceLines;
+import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.story.Story;
+import dev.faultline.results.JsonFiles;
+import dev.faultline.results.OperationText;
+import dev.faultline.results.RunDirectory;
+import dev.faultline.results.RunResults;
+import dev.faultline.results.RunSummary;
+import dev.faultline.results.WallReading;
+import dev.faultline.results.explain.Explanation;
+import dev.faultline.results.explain.ExplanationFiles;
+import dev.faultline.results.explain.Message;
+import dev.faultline.results.page.RunPage;
+import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ShellCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Explains the first violation of a stored run, and stores the explanation with the run. {@link
+ * #explain} is called once and blocks. Meanwhile {@link #stop} may be called from any thread.
+ */
+public final class Explainer {
+
+  /** The part of the time limit that minimizing may use. */
+  private static final double SHRINK_SHARE = 0.4;
+
+  private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final int MAX_VALUE_LENGTH = 200;
+
+  private final Consumer<String> progress;
+  private final TimeLimit shrinkLimit;
+
+  /** Completes at the time limit, or on request. */
+  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+  private final SourceLines sourceLines = new SourceLines();
+  private final List<String> notes = new ArrayList<>();
+  private long lastProgressNanos = System.nanoTime();
+
+  /**
+   * Creates an explainer whose time limit starts now.
+   *
+   * @param progress receives a line whenever a step begins, and regularly during long steps
+   */
+  public Explainer(Duration timeLimit, Consumer<String> progress) {
+    this.progress = progress;
+    this.shrinkLimit = new TimeLimit(Duration.ofNanos((long) (timeLimit.toNanos() * SHRINK_SHARE)));
+    var unused = end.completeOnTimeout(true, timeLimit.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Makes {@link #explain} return soon, with what it has found so far. */
+  public void stop() {
+    shrinkLimit.stop();
+    end.complete(true);
+  }
+
+  /**
+   * Explains {@code stored}.
+   *
+   * @param shrinkInto the directory in which to store a minimized run, which is then explained
+   *     instead; null to explain the run as it is. Real and already minimized runs are never
+   *     minimized.
+   */
+  public Explanation explain(StoredFinding stored, @Nullable Path shrinkInto)
+      throws IOException, EnvironmentException {
+    StoredFinding finding = stored;
+    boolean isMinimized = Files.exists(stored.report().directory().story());
+    if (shrinkInto != null && stored.isSimulated() && !isMinimized) {
+      finding = shrink(stored, shrinkInto);
+    }
+    RunReport report = withShrinkWarnings(finding.report());
+    FindingMatcher matcher = finding.matcher();
+    Violation violation = matcher.original();
+    ExplanationFiles files = new ExplanationFiles(report.directory());
+    RunSummary summary = report.summary();
+    WallReading clock =
+        Objects.requireNonNullElseGet(summary.clock(), () -> new WallReading(summary.started(), 0));
+
+    Optional<Replay> replay;
+    LogAnalysis logs;
+    Path replayLogs = Files.createTempDirectory("faultline-logs");
+    try {
+      replay = replay(finding, violation, replayLogs);
+      Path source = replay.isPresent() ? replayLogs : report.directory().logs();
+      logs = new LogAnalysis(source, replay.isPresent(), summary.nodes(), clock, violation.nanos());
+    } finally {
+      FileTree.delete(replayLogs);
+    }
+    Optional<TraceAnalysis> trace = Optional.empty();
+    Optional<Experiments> experiments = Optional.empty();
+    List<Explanation.Stack> callTrees = List.of();
+    List<String> exported = new ArrayList<>();
+    if (replay.isPresent()) {
+      trace = Optional.of(export(replay.get(), files, summary.nodes(), clock, exported));
+      callTrees = callTrees(replay.get(), trace.get());
+      experiments = Optional.of(experiment(replay.get(), matcher, logs));
+    }
+
+    List<Explanation.BranchPoint> points =
+        experiments.map(Experiments::branchPoints).orElse(List.of());
+    NodeStory nodes = replay.map(Replay::nodes).orElseGet(NodeStory::new);
+    Explanation explanation =
+        new Explanation(
+            Explanation.VERSION,
+            ShellCommand.portable(report.directory().path()),
+            finding.equals(stored)
+                ? null
+                : ShellCommand.portable(stored.report().directory().path()),
+            violation.kind().toString(),
+            violation.finding().claim(),
+            violation.nanos(),
+            notes,
+            Story.of(report.history(), report.results(), nodes).stream()
+                .map(step -> new Explanation.Step(step.nanos(), step.text()))
+                .toList(),
+            operations(violation, trace),
+            experiments.map(Experiments::causes).orElse(List.of()),
+            points,
+            Onset.describe(points),
+            trace.isEmpty() ? null : trace.get().select(callTrees, exported),
+            logs.select(violation.nodes()));
+    JsonFiles.write(files.explanation(), explanation);
+    RunPage.write(report.directory().reportHtml(), report.finished());
+    return explanation;
+  }
+
+  /** Returns the minimized run, or {@code stored} if its violation does not recur. */
+  private StoredFinding shrink(StoredFinding stored, Path out)
+      throws IOException, EnvironmentException {
+    progress.accept("minimizing " + stored.size());
+    Optional<MinimizedFinding> smallest =
+        new FindingShrinker(stored, out, 1, shrinkLimit, size -> report("  " + size)).shrink();
+    if (smallest.isEmpty()) {
+      notes.add("The run was not minimized, because its violation did not recur in time.");
+      return stored;
+    }
+    StoredFinding minimized = StoredFinding.read(smallest.get().report().directory().path());
+    progress.accept("minimized to " + minimized.size());
+    return minimized;
+  }
+
+  /** Reports progress within a step, unless some was reported recently. */
+  private void report(String line) {
+    if (System.nanoTime() - lastProgressNanos >= PROGRESS_INTERVAL_NANOS) {
+      lastProgressNanos = System.nanoTime();
+      progress.accept(line);
+    }
+  }
+
+  /** Restores the warnings of {@code shrink}, which checking a history again does not yield. */
+  private RunReport withShrinkWarnings(RunReport checked) throws IOException {
+    RunDirectory directory = checked.directory();
+    RunReport report = checked;
+    if (Files.exists(directory.resultsJson())) {
+      for (RunResults.Check check : RunResults.read(directory.resultsJson()).checks()) {
+        if (check.result().checker().equals(FindingShrinker.WARNING_SOURCE)) {
+          notes.add(check.result().summary());
+          report = report.with(FindingShrinker.WARNING_SOURCE, check.result().summary());
+        }
+      }
+    }
+    return report;
+  }
+
+  /** Returns an exact replay of the run. If there can be none, a note says why. */
+  private Optional<Replay> replay(StoredFinding finding, Violation violation, Path logs)
+      throws IOException {
+    String missing = "so there are no messages, disk calls, stacks or experiments.";
+    if (!finding.isSimulated()) {
+      notes.add(
+          "A run of real processes cannot be replayed, "
+              + missing
+              + " To get them, find the violation with --cluster simulated.");
+      return Optional.empty();
+    }
+    progress.accept("replaying with message, disk and stack capture");
+    Optional<Replay> replay;
+    try {
+      replay =
+          end.isDone() ? Optional.empty() : Replay.of(finding.candidate(), violation, logs, end);
+    } catch (EnvironmentException e) {
+      notes.add("The replay failed, %s The reason: %s".formatted(missing, e.getMessage()));
+      return Optional.empty();
+    }
+    if (replay.isEmpty()) {
+      notes.add("The replay did not finish in time, " + missing + " Raise --time-limit.");
+    }
+    Optional<Long> divergence = replay.flatMap(Replay::divergenceNanos);
+    divergence.ifPresent(nanos ->
+        notes.add(
+            "The replay differs from the stored run at %s s, %s A run repeats only with the same builds of the system and of Faultline."
+                .formatted(NumberText.seconds(nanos), missing)));
+    return divergence.isPresent() ? Optional.empty() : replay;
+  }
+
+  /** Decodes a replay's capture, and writes its files. Their names are added to {@code names}. */
+  private TraceAnalysis export(
+      Replay replay,
+      ExplanationFiles files,
+      List<String> nodes,
+      WallReading clock,
+      List<String> names)
+      throws IOException {
+    Capture capture = replay.capture();
+    if (capture.isTruncated()) {
+      notes.add(
+          "The run is too large to capture: messages and disk calls after %s s are missing. Minimize it further with 'faultline shrink'."
+              .formatted(NumberText.seconds(capture.lastNanos())));
+    }
+    List<CapturedConnection> connections = CapturedConnection.allIn(capture.entries());
+    MessageLog messages = new MessageLog(capture.entries(), connections, replay.history());
+    DiskLog disk = new DiskLog(capture.entries());
+    JsonFiles.write(files.messages(), new Message.File(Explanation.VERSION, messages.messages()));
+    names.add(files.messages().getFileName().toString());
+    if (!connections.isEmpty()) {
+      PcapWriter.write(files.pcap(), connections, nodes, clock::wallAt);
+      names.add(files.pcap().getFileName().toString());
+    }
+    PerfettoWriter.write(files.perfetto(), replay.violation(), messages.messages(), disk);
+    names.add(files.perfetto().getFileName().toString());
+    return new TraceAnalysis(replay.violation(), messages, disk, sourceLines);
+  }
+
+  private List<Explanation.Stack> callTrees(Replay replay, TraceAnalysis trace) throws IOException {
+    try {
+      return CallRecorder.record(replay, trace.handlingIntervals(), sourceLines, end);
+    } catch (EnvironmentException e) {
+      notes.add("The functions that ran could not be recorded: " + e.getMessage());
+      return List.of();
+    }
+  }
+
+  private Experiments experiment(Replay replay, FindingMatcher matcher, LogAnalysis logs)
+      throws IOException {
+    progress.accept("removing faults one at a time, and branching from several times");
+    lastProgressNanos = System.nanoTime();
+    Experiments experiments = new Experiments(replay, matcher, logs);
+    if (experiments.hasNoSuspects()) {
+      notes.add("No fault precedes the violation, so none is necessary.");
+    }
+    try {
+      if (!experiments.run(end, runs -> report("  " + NumberText.count(runs, "run")))) {
+        notes.add(
+            "The time limit ended the experiments after %s. For narrower intervals, raise --time-limit."
+                .formatted(NumberText.count(experiments.runs(), "run")));
+      }
+    } catch (EnvironmentException e) {
+      notes.add(
+          "The experiments ended after %s: %s"
+              .formatted(NumberText.count(experiments.runs(), "run"), e.getMessage()));
+    }
+    return experiments;
+  }
+
+  private static List<Explanation.Operation> operations(
+      Violation violation, Optional<TraceAnalysis> trace) {
+    History history = violation.history();
+    OperationText text = new OperationText(history, MAX_VALUE_LENGTH);
+    List<Explanation.Operation> operations = new ArrayList<>();
+    for (int invocation : TraceAnalysis.shownOperations(violation).stream().sorted().toList()) {
+      int completion = history.counterpart(invocation);
+      Json.Obj metadata = completion < 0 ? null : history.meta(completion);
+      int index = history.place(invocation);
+      operations.add(
+          new Explanation.Operation(
+              index,
+              history.timeNanos(invocation),
+              summarize(text, invocation),
+              metadata == null ? "" : ByteText.shorten(JsonWriter.toString(metadata)),
+              violation.impossibleInvocation().equals(Optional.of(invocation)),
+              trace.map(analysis -> analysis.observations(index)).orElse(List.of())));
+    }
+    return operations;
+  }
+
+  /** Describes an operation: {@code client 1 to n2: read k1 7: ok}. */
+  static String summarize(OperationText text, int invocation) {
+    History history = text.history();
+    String route = OperationText.route(history, invocation);
+    String call =
+        String.join(
+            " ",
+            history.f(invocation),
+            Objects.toString(history.key(invocation), ""),
+            text.value(invocation));
+    return "%s%s: %s: %s"
+        .formatted(
+            history.clientName(history.process(invocation)),
+            route.isEmpty() ? "" : " to " + route,
+            call.replace("  ", " ").strip(),
+            OperationText.word(text.outcome(invocation)));
+  }
+}

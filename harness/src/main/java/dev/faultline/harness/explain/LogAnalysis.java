@@ -1,0 +1,221 @@
+package dev.faultline.harness.explain;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import dev.faultline.harness.shrink.FindingMatcher;
+import dev.faultline.results.WallReading;
+import dev.faultline.results.explain.Explanation.DistinctiveLine;
+import dev.faultline.results.explain.Explanation.LogLine;
+import dev.faultline.results.explain.Explanation.Logs;
+import dev.faultline.results.explain.Explanation.Panic;
+import dev.faultline.results.page.NodeLogs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Selects the log lines that explain a violation: panics, lines that are typical of failing runs,
+ * and the last lines of the node at fault. Lines are compared with their numbers masked.
+ */
+final class LogAnalysis {
+
+  private static final int MAX_READ_LINES = 50_000;
+  private static final int MAX_DISTINCTIVE = 8;
+  private static final int MAX_RECENT = 8;
+  private static final int MAX_PANICS = 2;
+  private static final int MAX_PANIC_LINES = 30;
+  private static final int MAX_LINE_LENGTH = 400;
+
+  /** By how much the share of failing runs with a line must exceed that of passing runs. */
+  private static final double MIN_DIFFERENCE = 0.5;
+
+  /** How far a line's timestamp may lie after the violation, since a fault can shift clocks. */
+  private static final long TOLERANCE_NANOS = 10_000_000;
+
+  /** The first line of a fatal error of Go, Rust, Java, Python, C or C++. */
+  private static final Pattern PANIC =
+      Pattern.compile(
+          "^(PANIC|FATAL)\\b|(^|\\s)(panic: |fatal error: )|panicked at |Exception in thread "
+              + "|^Traceback \\(most recent|Assertion .* failed|terminate called |Segmentation fault");
+
+  /** The masked lines of some runs, each counted once per run. */
+  private static final class Sample {
+    final Multiset<String> lines = HashMultiset.create(); // Never iterated.
+    int runs;
+
+    void add(List<LogLine> log) {
+      runs++;
+      log.stream().map(line -> FindingMatcher.mask(line.text())).distinct().forEach(lines::add);
+    }
+
+    double share(String masked) {
+      return (double) lines.count(masked) / runs;
+    }
+  }
+
+  private final List<String> nodes;
+  private final WallReading clock;
+  private final long violationNanos;
+
+  /** The explained run's lines up to its violation, in time order. */
+  private final List<LogLine> lines;
+
+  private final Sample failing = new Sample();
+  private final Sample passingBranches = new Sample();
+  private final Sample passingWithoutFault = new Sample();
+
+  /**
+   * Reads the logs of the explained run from {@code directory}.
+   *
+   * @param endAtViolation whether they have no lines from after the violation. Otherwise such lines
+   *     are recognized by their timestamps.
+   */
+  LogAnalysis(
+      Path directory,
+      boolean endAtViolation,
+      List<String> nodes,
+      WallReading clock,
+      long violationNanos)
+      throws IOException {
+    this.nodes = nodes;
+    this.clock = clock;
+    this.violationNanos = violationNanos;
+    this.lines =
+        read(directory).stream()
+            .filter(line ->
+                endAtViolation
+                    || line.nanos() == null
+                    || line.nanos() <= violationNanos + TOLERANCE_NANOS)
+            .toList();
+    failing.add(lines);
+  }
+
+  private List<LogLine> read(Path directory) throws IOException {
+    return new NodeLogs(directory, clock)
+        .around(nodes, violationNanos, MAX_READ_LINES).lines().stream()
+            .map(line ->
+                new LogLine(
+                    line.at() == null ? null : Long.valueOf(line.at() * 1_000),
+                    line.node(),
+                    line.text().substring(0, Math.min(line.text().length(), MAX_LINE_LENGTH))))
+            .toList();
+  }
+
+  /** Adds the logs of a variation of the run. */
+  void addRun(Path directory, boolean hasFailed, boolean lacksFault) throws IOException {
+    (hasFailed ? failing : lacksFault ? passingWithoutFault : passingBranches).add(read(directory));
+  }
+
+  /**
+   * Returns the selected lines.
+   *
+   * @param suspects the nodes whose last lines matter most; if empty, all nodes
+   */
+  Logs select(List<String> suspects) {
+    // Runs that lack a fault also lack the routine lines about it, so branches are the better
+    // control.
+    Sample passing = passingBranches.runs > 0 ? passingBranches : passingWithoutFault;
+    List<Panic> panics =
+        nodes.stream()
+            .sorted(Comparator.comparing(node -> !suspects.contains(node)))
+            .flatMap(node -> lastPanic(node).stream())
+            .limit(MAX_PANICS)
+            .toList();
+    return new Logs(
+        panics,
+        failing.runs,
+        lines.isEmpty() ? 0 : passing.runs,
+        distinctive(passing, panics),
+        recent(suspects, panics));
+  }
+
+  private List<LogLine> linesOf(String node) {
+    return lines.stream().filter(line -> line.node().equals(node)).toList();
+  }
+
+  /** Returns a node's last panic. One panic can have several lines that look like its first. */
+  private Optional<Panic> lastPanic(String node) {
+    List<LogLine> own = linesOf(node);
+    int first = -1;
+    for (int i = 0; i < own.size(); i++) {
+      boolean continuesPanic = first >= 0 && hasSameTime(own.get(first), own.get(i));
+      if (!continuesPanic && PANIC.matcher(own.get(i).text()).find()) {
+        first = i;
+      }
+    }
+    if (first < 0) {
+      return Optional.empty();
+    }
+    LogLine head = own.get(first);
+    return Optional.of(
+        new Panic(
+            node,
+            own.subList(first, own.size()).stream()
+                .takeWhile(line -> hasSameTime(head, line))
+                .map(LogLine::text)
+                .filter(text -> !text.isBlank())
+                .limit(MAX_PANIC_LINES)
+                .toList()));
+  }
+
+  /** Lines without a timestamp, such as those of a stack trace, have that of the previous line. */
+  private static boolean hasSameTime(LogLine one, LogLine other) {
+    return Objects.equals(one.nanos(), other.nanos());
+  }
+
+  private List<DistinctiveLine> distinctive(Sample passing, List<Panic> panics) {
+    if (passing.runs == 0) {
+      return List.of();
+    }
+    Map<String, LogLine> lastOfEach = new LinkedHashMap<>();
+    for (LogLine line : withoutPanics(lines, panics).reversed()) {
+      lastOfEach.putIfAbsent(FindingMatcher.mask(line.text()), line);
+    }
+    return lastOfEach.entrySet().stream()
+        .filter(
+            each -> failing.share(each.getKey()) - passing.share(each.getKey()) >= MIN_DIFFERENCE)
+        .sorted(
+            Comparator.comparingDouble(
+                each -> passing.share(each.getKey()) - failing.share(each.getKey())))
+        .limit(MAX_DISTINCTIVE)
+        .map(each ->
+            new DistinctiveLine(
+                each.getValue(),
+                failing.lines.count(each.getKey()),
+                passing.lines.count(each.getKey())))
+        .toList();
+  }
+
+  private List<LogLine> recent(List<String> suspects, List<Panic> panics) {
+    List<LogLine> own =
+        withoutPanics(lines, panics).stream()
+            .filter(line -> suspects.isEmpty() || suspects.contains(line.node()))
+            .toList();
+    return own.subList(Math.max(0, own.size() - MAX_RECENT), own.size());
+  }
+
+  /** Removes blank lines, and each shown panic with the rest of its stack trace. */
+  private static List<LogLine> withoutPanics(List<LogLine> all, List<Panic> panics) {
+    List<LogLine> left = new ArrayList<>();
+    Map<String, LogLine> heads = new LinkedHashMap<>();
+    for (LogLine line : all) {
+      if (panics.stream()
+          .anyMatch(panic ->
+              panic.node().equals(line.node()) && panic.lines().getFirst().equals(line.text()))) {
+        heads.put(line.node(), line);
+      }
+      LogLine head = heads.get(line.node());
+      if (!line.text().isBlank() && (head == null || !hasSameTime(head, line))) {
+        left.add(line);
+      }
+    }
+    return left;
+  }
+}

@@ -1,0 +1,188 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.harness.explain.CapturedConnection.Direction;
+import dev.faultline.harness.explain.CapturedConnection.Segment;
+import dev.faultline.harness.explain.wire.ByteText;
+import dev.faultline.harness.explain.wire.WireDecoder;
+import dev.faultline.harness.explain.wire.WireMessage;
+import dev.faultline.harness.simulation.TraceEvent;
+import dev.faultline.harness.simulation.programs.ClientHost;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.harness.system.NodeEvent;
+import dev.faultline.results.OperationText;
+import dev.faultline.results.explain.Message;
+import dev.faultline.results.text.NumberText;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The decoded messages of a replay, in the order in which they were sent. */
+final class MessageLog {
+
+  private static final int MAX_VALUE_LENGTH = 200;
+
+  /**
+   * A message with the details that are not stored.
+   *
+   * @param exchange identifies a request and its response; negative if that is unknown
+   * @param stack the stack of the thread that sent its last byte; empty if it is unknown
+   */
+  record Item(Message message, long exchange, List<StackFrame> stack) {}
+
+  private final List<Item> items = new ArrayList<>();
+
+  /** Decodes the traffic of unmodified servers, or else lists that of in-process nodes. */
+  MessageLog(List<Capture.Entry> entries, List<CapturedConnection> connections, History history) {
+    connections.forEach(this::addConnection);
+    if (connections.isEmpty()) {
+      addInProcess(entries);
+      addOperations(history);
+    }
+    items.sort(Comparator.comparingLong(item -> item.message.sentNanos()));
+    Integer[] operations = new OperationLinker(items, history).link();
+    for (int id = 0; id < items.size(); id++) {
+      Item item = items.get(id);
+      Integer known = item.message.operation();
+      Message numbered = item.message.with(id, known == null ? operations[id] : known);
+      items.set(id, new Item(numbered, item.exchange, item.stack));
+    }
+  }
+
+  /** Returns all messages. The id of each is its index. */
+  List<Message> messages() {
+    return items.stream().map(Item::message).toList();
+  }
+
+  /** Returns the stack of the thread that sent {@code message}; empty if it is unknown. */
+  List<StackFrame> stack(Message message) {
+    return items.get(message.id()).stack;
+  }
+
+  private void addConnection(CapturedConnection connection) {
+    WireDecoder.Connection decoded =
+        WireDecoder.decode(connection.fromClient().bytes(), connection.fromServer().bytes());
+    addDirection(connection, connection.fromClient(), decoded.fromClient());
+    addDirection(connection, connection.fromServer(), decoded.fromServer());
+  }
+
+  private void addDirection(
+      CapturedConnection connection, Direction direction, WireDecoder.Direction decoded) {
+    for (WireMessage message : decoded.messages()) {
+      add(direction, message, ((long) connection.number() << Integer.SIZE) + message.exchange());
+    }
+    // In an unknown protocol, each write counts as a message.
+    for (Map.Entry<Integer, Segment> each :
+        direction.segments.tailMap(decoded.decodedBytes(), false).entrySet()) {
+      byte[] data = each.getValue().data;
+      String text = NumberText.count(data.length, "byte") + ": " + ByteText.of(data);
+      add(
+          direction,
+          new WireMessage(each.getKey(), data.length, 0, "", text),
+          -connection.number());
+    }
+  }
+
+  private void add(Direction direction, WireMessage wire, long exchange) {
+    Segment last = Objects.requireNonNull(direction.segments.ceilingEntry(wire.end())).getValue();
+    Message message =
+        new Message(
+            0,
+            last.sentNanos,
+            last.arrivedNanos,
+            last.flow.isDatagram() ? last.arrivedNanos : direction.readNanos(wire.end()),
+            party(last.flow.from()),
+            party(last.flow.to()),
+            wire.sizeBytes(),
+            wire.type(),
+            wire.text(),
+            null);
+    items.add(new Item(message, exchange, last.stack));
+  }
+
+  /** Returns the name under which messages show a host of the simulator. */
+  static String party(String host) {
+    return host.equals(ClientHost.NAME) ? Message.CLIENT : host;
+  }
+
+  private void addInProcess(List<Capture.Entry> entries) {
+    IdentityHashMap<Object, Deque<Capture.Entry>> arrivals = new IdentityHashMap<>();
+    for (Capture.Entry entry : entries) {
+      if (entry.event() instanceof TraceEvent.MessageArrived arrived) {
+        arrivals.computeIfAbsent(arrived.message(), unused -> new ArrayDeque<>(1)).add(entry);
+      }
+    }
+    for (Capture.Entry entry : entries) {
+      if (entry.event() instanceof NodeEvent.Sent sent) {
+        Long nanos = takeArrival(arrivals.get(sent.message()), entry.nanos(), sent.peer());
+        Message message =
+            new Message(
+                0,
+                entry.nanos(),
+                nanos,
+                nanos,
+                sent.node(),
+                sent.peer(),
+                sent.sizeBytes(),
+                sent.message().getClass().getSimpleName(),
+                describe(sent.message()),
+                null);
+        items.add(new Item(message, -1, List.of()));
+      }
+    }
+  }
+
+  /** Formats an in-process message. The identity hashes of arrays would differ between runs. */
+  private static String describe(Object message) {
+    return ByteText.shorten(message.toString().replaceAll("\\[B@\\p{XDigit}+", "…"));
+  }
+
+  /** Returns when an object, which may be sent to several peers, next arrived at {@code peer}. */
+  private static @Nullable Long takeArrival(
+      @Nullable Deque<Capture.Entry> arrivals, long sentNanos, String peer) {
+    if (arrivals != null) {
+      for (var each = arrivals.iterator(); each.hasNext(); ) {
+        Capture.Entry arrival = each.next();
+        if (arrival.nanos() >= sentNanos && arrival.event().node().equals(peer)) {
+          each.remove();
+          return arrival.nanos();
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Adds the requests and responses of clients that call their nodes without a network. */
+  private void addOperations(History history) {
+    OperationText text = new OperationText(history, MAX_VALUE_LENGTH);
+    for (int i = 0; i < history.size(); i++) {
+      String node = history.node(i);
+      if (history.process(i) < 0 || history.type(i) != EventType.INVOKE || node == null) {
+        continue;
+      }
+      String request = history.f(i) + " " + Objects.toString(history.key(i), "");
+      addOperation(history, i, i, Message.CLIENT, node, request);
+      if (text.outcome(i) != EventType.INFO) {
+        String response =
+            request + " " + text.value(i) + ": " + OperationText.word(text.outcome(i));
+        addOperation(history, i, history.counterpart(i), node, Message.CLIENT, response);
+      }
+    }
+  }
+
+  private void addOperation(
+      History history, int invocation, int event, String from, String to, String text) {
+    long nanos = history.timeNanos(event);
+    Message message =
+        new Message(
+            0, nanos, nanos, nanos, from, to, 0, history.f(event), text, history.place(invocation));
+    items.add(new Item(message, -1, List.of()));
+  }
+}

@@ -1,0 +1,151 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.results.OperationText;
+import dev.faultline.results.explain.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the requests and responses that belong to each client operation. The clients do not record
+ * that, so it is inferred from the times, the node and the key:
+ *
+ * <ol>
+ *   <li>An operation completes as soon as its last response arrives. It therefore gets the exchange
+ *       with its node whose response arrived last before its completion.
+ *   <li>An operation that was redirected, or got no response, also gets the first request to its
+ *       node after its invocation.
+ * </ol>
+ *
+ * <p>If some of the candidates mention the operation's key, the others are ignored.
+ */
+final class OperationLinker {
+
+  /** A request of a client with its responses. The messages are given by their indexes. */
+  private static final class Exchange {
+    final Message request;
+    final List<Integer> messages = new ArrayList<>();
+
+    /** When each part of the response arrived. */
+    final List<Long> responseNanos = new ArrayList<>();
+
+    boolean isTaken;
+
+    Exchange(Message request) {
+      this.request = request;
+    }
+
+    /** Returns the last arrival of a response up to {@code nanos}, or the smallest long. */
+    long lastResponseUntil(long nanos) {
+      return responseNanos.stream().filter(each -> each <= nanos).reduce(Long.MIN_VALUE, Math::max);
+    }
+  }
+
+  private final History history;
+
+  /** The exchanges, by the time at which their requests were sent. */
+  private final NavigableMap<Long, List<Exchange>> exchanges = new TreeMap<>();
+
+  private final Integer[] operations;
+
+  /** Prepares to link {@code items}, which must be sorted by the time at which they were sent. */
+  OperationLinker(List<MessageLog.Item> items, History history) {
+    this.history = history;
+    this.operations = new Integer[items.size()];
+    Map<Long, Exchange> open = new LinkedHashMap<>();
+    for (int i = 0; i < items.size(); i++) {
+      Message message = items.get(i).message();
+      long key = items.get(i).exchange();
+      if (message.connectsNodes() || message.operation() != null) {
+        continue;
+      }
+      Exchange exchange = open.get(key);
+      boolean isRequest = message.from().equals(Message.CLIENT);
+      // In an unknown protocol, a request after a response begins the next exchange.
+      if (isRequest && (exchange == null || (key < 0 && !exchange.responseNanos.isEmpty()))) {
+        exchange = new Exchange(message);
+        open.put(key, exchange);
+        exchanges.computeIfAbsent(message.sentNanos(), unused -> new ArrayList<>()).add(exchange);
+      }
+      if (exchange != null) {
+        exchange.messages.add(i);
+        if (!isRequest && message.arrivedNanos() != null) {
+          exchange.responseNanos.add(message.arrivedNanos());
+        }
+      }
+    }
+  }
+
+  /** Returns, for each message, the history position of its operation's invocation, or null. */
+  Integer[] link() {
+    if (exchanges.isEmpty()) {
+      return operations;
+    }
+    List<Integer> withoutFirstRequest = new ArrayList<>();
+    for (int i = 0; i < history.size(); i++) {
+      if (history.process(i) >= 0 && history.type(i) == EventType.INVOKE && !linkResponse(i)) {
+        withoutFirstRequest.add(i);
+      }
+    }
+    for (int invocation : withoutFirstRequest) {
+      candidates(invocation, history.node(invocation)).stream()
+          .findFirst()
+          .ifPresent(exchange -> take(exchange, invocation));
+    }
+    return operations;
+  }
+
+  /** Links the last response, and returns whether it came from the node that was asked first. */
+  private boolean linkResponse(int invocation) {
+    int completion = history.counterpart(invocation);
+    if (completion < 0) {
+      return false;
+    }
+    long endNanos = history.timeNanos(completion);
+    String node = OperationText.finalNode(history, invocation);
+    Optional<Exchange> last =
+        candidates(invocation, node).stream()
+            .filter(exchange -> exchange.lastResponseUntil(endNanos) != Long.MIN_VALUE)
+            // An operation that timed out must not take the response to a later one.
+            .filter(exchange ->
+                history.type(completion) == EventType.OK
+                    || endNanos - exchange.lastResponseUntil(endNanos) < 1_000_000)
+            .max(Comparator.comparingLong(exchange -> exchange.lastResponseUntil(endNanos)));
+    last.ifPresent(exchange -> take(exchange, invocation));
+    return last.isPresent() && Objects.equals(node, history.node(invocation));
+  }
+
+  /** Returns the unassigned exchanges with {@code node} that began during an operation. */
+  private List<Exchange> candidates(int invocation, @Nullable String node) {
+    int completion = history.counterpart(invocation);
+    long endNanos = completion < 0 ? Long.MAX_VALUE : history.timeNanos(completion);
+    List<Exchange> all =
+        exchanges.subMap(history.timeNanos(invocation), true, endNanos, true).values().stream()
+            .flatMap(List::stream)
+            .filter(exchange -> !exchange.isTaken && exchange.request.to().equals(node))
+            .toList();
+    String key = history.key(invocation);
+    if (key == null) {
+      return all;
+    }
+    Pattern mention = Pattern.compile(Pattern.quote(key) + "(?!\\d)");
+    List<Exchange> mentioning =
+        all.stream().filter(exchange -> mention.matcher(exchange.request.text()).find()).toList();
+    return mentioning.isEmpty() ? all : mentioning;
+  }
+
+  private void take(Exchange exchange, int invocation) {
+    exchange.isTaken = true;
+    exchange.messages.forEach(index -> operations[index] = history.place(invocation));
+  }
+}

@@ -1,0 +1,154 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.results.explain.Message;
+import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ScreenText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * What a node did between reading the request of an operation and sending the response. The node
+ * may have done some of it for other requests, but what is absent was not done for this one.
+ *
+ * @param request the last request of the operation to the node that responded
+ * @param sent the messages that the node sent to other nodes meanwhile
+ * @param read the messages from other nodes that it read meanwhile
+ * @param lastHeard the last message from another node that it read before the request
+ * @param diskCalls its file changes and syncs meanwhile
+ * @param unsynced those of its writes that were not durable when it responded
+ */
+record OperationTrace(
+    Message request,
+    Message response,
+    List<Message> sent,
+    List<Message> read,
+    Optional<Message> lastHeard,
+    List<DiskLog.Call> diskCalls,
+    List<DiskLog.Call> unsynced) {
+
+  private static final long NANOS_PER_MILLI = 1_000_000;
+
+  /**
+   * Returns the trace of the operation invoked at history position {@code operation}; empty if no
+   * response to it was captured.
+   */
+  static Optional<OperationTrace> of(int operation, List<Message> messages, DiskLog disk) {
+    List<Message> own =
+        messages.stream().filter(each -> Objects.equals(each.operation(), operation)).toList();
+    Optional<Message> response =
+        own.reversed().stream().filter(each -> each.to().equals(Message.CLIENT)).findFirst();
+    return response.flatMap(answer ->
+        own.stream()
+            .filter(each -> each.to().equals(answer.from()))
+            .findFirst()
+            .map(request -> of(request, answer, messages, disk)));
+  }
+
+  private static OperationTrace of(
+      Message request, Message response, List<Message> messages, DiskLog disk) {
+    String node = response.from();
+    long fromNanos = readNanos(request);
+    long toNanos = response.sentNanos();
+    List<Message> sent = new ArrayList<>();
+    List<Message> read = new ArrayList<>();
+    Message lastHeard = null;
+    for (Message each : messages) {
+      Long readNanos = each.to().equals(node) ? each.readNanos() : null;
+      if (!each.connectsNodes()) {
+        continue;
+      }
+      if (each.from().equals(node) && fromNanos <= each.sentNanos() && each.id() < response.id()) {
+        sent.add(each);
+      } else if (readNanos != null && fromNanos <= readNanos && readNanos <= toNanos) {
+        read.add(each);
+      } else if (readNanos != null
+          && readNanos < fromNanos
+          && (lastHeard == null || readNanos >= readNanos(lastHeard))) {
+        lastHeard = each;
+      }
+    }
+    List<DiskLog.Call> calls = disk.between(node, fromNanos, toNanos);
+    return new OperationTrace(
+        request,
+        response,
+        sent,
+        read,
+        Optional.ofNullable(lastHeard),
+        calls,
+        calls.stream().filter(call -> call.isWrite() && !disk.isSyncedBy(call, toNanos)).toList());
+  }
+
+  private static long readNanos(Message message) {
+    return Objects.requireNonNullElse(message.readNanos(), message.sentNanos());
+  }
+
+  /** Returns when the node read the request. */
+  long startNanos() {
+    return readNanos(request);
+  }
+
+  String node() {
+    return response.from();
+  }
+
+  /**
+   * Describes the trace in a few sentences.
+   *
+   * @param hasPeers whether any nodes exchanged messages in this run
+   * @param hasDiskLog whether the syncs of nodes were observed in this run
+   */
+  List<String> observations(boolean hasPeers, boolean hasDiskLog) {
+    List<String> sentences = new ArrayList<>();
+    sentences.add(
+        "%s responded %s after it read the request."
+            .formatted(node(), duration(response.sentNanos() - readNanos(request))));
+    if (hasPeers) {
+      sentences.add(
+          sent.isEmpty() && read.isEmpty()
+              ? "Meanwhile it exchanged no message with another node."
+              : "Meanwhile it sent %s, and read %s."
+                  .formatted(count(sent, "to", Message::to), count(read, "from", Message::from)));
+    }
+    if (read.isEmpty()) {
+      lastHeard.ifPresent(last ->
+          sentences.add(
+              "It had last heard from %s, %s before the request."
+                  .formatted(last.from(), duration(readNanos(request) - readNanos(last)))));
+    }
+    if (hasDiskLog) {
+      sentences.add(describeDisk());
+    }
+    return sentences;
+  }
+
+  private String describeDisk() {
+    if (!unsynced.isEmpty()) {
+      return "It wrote to %s, and responded before that was synced.".formatted(files(unsynced));
+    }
+    List<DiskLog.Call> syncs =
+        diskCalls.stream().filter(call -> call.hasSucceededBy(response.sentNanos())).toList();
+    return syncs.isEmpty() ? "It synced no file." : "It synced " + files(syncs) + ".";
+  }
+
+  private static String files(List<DiskLog.Call> calls) {
+    return ScreenText.listed(calls.stream().map(call -> call.file).distinct().toList());
+  }
+
+  private static String count(
+      List<Message> messages, String preposition, Function<Message, String> peer) {
+    return messages.isEmpty()
+        ? "no message " + preposition + " another node"
+        : "%s %s %s"
+            .formatted(
+                NumberText.count(messages.size(), "message"),
+                preposition,
+                ScreenText.listed(messages.stream().map(peer).distinct().sorted().toList()));
+  }
+
+  private static String duration(long nanos) {
+    return nanos < NANOS_PER_MILLI / 10 ? "less than 0.1 ms" : NumberText.duration(nanos);
+  }
+}

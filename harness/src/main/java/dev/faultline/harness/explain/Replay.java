@@ -1,0 +1,128 @@
+package dev.faultline.harness.explain;
+
+import com.google.common.io.MoreFiles;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.logs.LogFiles;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.Platform;
+import dev.faultline.harness.run.NemesisEvents;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.shrink.Candidate;
+import dev.faultline.harness.shrink.PlannedRun;
+import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.story.NodeStory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * An instrumented replay of a stored run.
+ *
+ * @param violation the violation of the stored run
+ * @param history the history of the replay
+ * @param offsetNanos the simulator's time at which the run's clock shows 0
+ */
+record Replay(
+    Candidate candidate,
+    Violation violation,
+    History history,
+    Platform platform,
+    long offsetNanos,
+    Capture capture,
+    NodeStory nodes) {
+
+  /**
+   * Replays a simulated run.
+   *
+   * @param logs an empty directory, which receives the logs as they were at the violation
+   * @param end abandons the replay when it completes
+   * @return empty if the replay was abandoned
+   */
+  static Optional<Replay> of(
+      Candidate candidate, Violation violation, Path logs, CompletableFuture<?> end)
+      throws IOException, EnvironmentException {
+    try (PlannedRun planned = PlannedRun.of(candidate);
+        RunSetup setup = planned.prepare(Path.of(""))) {
+      Simulator simulator = setup.request().simulator().orElseThrow();
+      long offsetNanos =
+          NemesisEvents.clockIn(violation.history())
+              .map(clock -> Duration.between(simulator.epoch(), clock.wallAt(0)).toNanos())
+              .orElse(0L);
+      NodeStory nodes = new NodeStory();
+      Map<Path, Long> logSizes = new LinkedHashMap<>();
+      Capture capture =
+          new Capture(offsetNanos, violation.nanos(), nodes, () -> measure(logs, logSizes));
+      Optional<SimulatedRun> replayed = SimulatedRun.of(setup.request().with(capture), logs, end);
+      for (Map.Entry<Path, Long> log : logSizes.entrySet()) {
+        try (FileChannel file = FileChannel.open(log.getKey(), StandardOpenOption.WRITE)) {
+          file.truncate(log.getValue());
+        }
+      }
+      return replayed.map(run ->
+          new Replay(
+              candidate,
+              violation,
+              run.history(),
+              simulator.platform(),
+              offsetNanos,
+              capture,
+              nodes));
+    }
+  }
+
+  /**
+   * Notes the size of each node's log. Timestamps can be coarse or missing, but sizes are exact.
+   */
+  private static void measure(Path logs, Map<Path, Long> sizes) {
+    try {
+      for (Path node : MoreFiles.listFiles(logs)) {
+        for (Path log : LogFiles.in(node, "*.log")) {
+          sizes.put(log, Files.size(log));
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Returns the time of the first event of the stored run, up to its violation, that the replay
+   * does not repeat exactly; empty if there is none.
+   */
+  Optional<Long> divergenceNanos() {
+    History stored = violation.history();
+    for (int i = 0; i <= violation.lastEvent(); i++) {
+      boolean isSame =
+          i < history.size()
+              && stored.timeNanos(i) == history.timeNanos(i)
+              && stored.process(i) == history.process(i)
+              && stored.type(i) == history.type(i)
+              && stored.f(i).equals(history.f(i))
+              && Objects.equals(stored.key(i), history.key(i))
+              && (stored.process(i) < 0 || stored.value(i).equals(history.value(i)));
+      if (!isSame) {
+        return Optional.of(stored.timeNanos(i));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the simulator's time at which the workload and the faults begin. */
+  long mainPhaseNanos() {
+    return offsetNanos
+        + FaultWindows.of(violation.history()).phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
+  }
+}

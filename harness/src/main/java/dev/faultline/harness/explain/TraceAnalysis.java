@@ -1,0 +1,333 @@
+package dev.faultline.harness.explain;
+
+import dev.faultline.checkers.history.History;
+import dev.faultline.harness.shrink.FindingMatcher;
+import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.simulation.sites.SourceLines;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.results.explain.Explanation;
+import dev.faultline.results.explain.Explanation.DiskCall;
+import dev.faultline.results.explain.Explanation.PowerLoss;
+import dev.faultline.results.explain.Explanation.Stack;
+import dev.faultline.results.explain.Message;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Selects the messages, disk calls and stacks of a replay that are relevant to its violation. */
+final class TraceAnalysis {
+
+  private static final int MAX_MESSAGES = 30;
+  private static final int MAX_OPERATIONS = 6;
+  private static final int MAX_PER_OPERATION = 6;
+  private static final int MAX_FAULTY_DELIVERIES = 5;
+  private static final int MAX_DISK_CALLS = 10;
+  private static final int MAX_POWER_LOSSES = 3;
+  private static final int MAX_LOST_FILES = 6;
+  private static final int MAX_SENT_AFTER_WRITE = 4;
+  private static final int MAX_STACKS = 6;
+  private static final int MAX_CALL_TREES = 2;
+
+  /** The length of the relevant interval if the evidence has no operations, as for a crash. */
+  private static final long DEFAULT_INTERVAL_NANOS = 1_000_000_000;
+
+  /** The length of the prefix by which messages of an unknown protocol are grouped into types. */
+  private static final int TYPE_PREFIX_LENGTH = 24;
+
+  private final Violation violation;
+  private final MessageLog log;
+  private final DiskLog disk;
+  private final SourceLines sourceLines;
+
+  /** The messages that were sent before the violation. */
+  private final List<Message> messages;
+
+  /** How many of those messages have each type. */
+  private final Map<String, Integer> typeCounts = new LinkedHashMap<>();
+
+  /** The traces of the evidence's operations by history position, the impossible one first. */
+  private final Map<Integer, OperationTrace> operations = new LinkedHashMap<>();
+
+  /** The last power losses before the violation that discarded something, the latest first. */
+  private final List<DiskLog.PowerLoss> powerLosses;
+
+  TraceAnalysis(Violation violation, MessageLog log, DiskLog disk, SourceLines sourceLines) {
+    this.sourceLines = sourceLines;
+    this.violation = violation;
+    this.log = log;
+    this.disk = disk;
+    long endNanos = violation.nanos();
+    this.messages = log.messages().stream().filter(each -> each.sentNanos() <= endNanos).toList();
+    messages.forEach(each -> typeCounts.merge(type(each), 1, Integer::sum));
+    for (int index : shownOperations(violation).stream().map(violation.history()::place).toList()) {
+      OperationTrace.of(index, messages, disk).ifPresent(trace -> operations.put(index, trace));
+    }
+    this.powerLosses =
+        disk.powerLosses().reversed().stream()
+            .filter(loss -> loss.nanos() <= endNanos && !loss.losses().isEmpty())
+            .limit(MAX_POWER_LOSSES)
+            .toList();
+  }
+
+  /** Returns the invocations to explain: the impossible one, and then the latest of the others. */
+  static List<Integer> shownOperations(Violation violation) {
+    return Stream.concat(
+            violation.impossibleInvocation().stream(), violation.invocations().reversed().stream())
+        .distinct()
+        .limit(MAX_OPERATIONS)
+        .toList();
+  }
+
+  /** Describes what the node did for the operation invoked at history position {@code index}. */
+  List<String> observations(int index) {
+    OperationTrace trace = operations.get(index);
+    return trace == null
+        ? List.of()
+        : trace.observations(
+            messages.stream().anyMatch(Message::connectsNodes), !disk.calls().isEmpty());
+  }
+
+  /** Returns the intervals in which nodes handled the evidence. Those of one node are disjoint. */
+  List<CallRecorder.Interval> handlingIntervals() {
+    List<CallRecorder.Interval> intervals = new ArrayList<>();
+    operations.forEach((index, trace) -> {
+      long fromNanos = trace.startNanos();
+      long toNanos = trace.response().sentNanos();
+      if (intervals.stream()
+          .filter(other -> other.node().equals(trace.node()))
+          .allMatch(other -> other.toNanos() < fromNanos || toNanos < other.fromNanos())) {
+        String title =
+            "Functions that ran on %s between the request of #%d and its response"
+                .formatted(trace.node(), index);
+        intervals.add(new CallRecorder.Interval(trace.node(), fromNanos, toNanos, title));
+      }
+    });
+    return intervals.stream().limit(MAX_CALL_TREES).toList();
+  }
+
+  /** Returns the selection. {@code files} are the names of the exported files. */
+  Explanation.Trace select(List<Stack> callTrees, List<String> files) {
+    long fromNanos = intervalStart();
+    List<Message> interval =
+        messages.stream()
+            .filter(each -> each.sentNanos() >= fromNanos)
+            .filter(each -> each.connectsNodes() || each.operation() != null)
+            .toList();
+    long harmless =
+        disk.powerLosses().stream()
+            .filter(loss -> loss.nanos() <= violation.nanos() && loss.losses().isEmpty())
+            .count();
+    return new Explanation.Trace(
+        fromNanos,
+        interval.size(),
+        selectMessages(interval),
+        selectDiskCalls(),
+        powerLosses.reversed().stream().map(this::describe).toList(),
+        (int) harmless,
+        callTrees,
+        selectStacks(),
+        files);
+  }
+
+  private long intervalStart() {
+    History history = violation.history();
+    long ofEvidence =
+        shownOperations(violation).stream()
+            .mapToLong(history::timeNanos)
+            .min()
+            .orElse(Math.max(0, violation.nanos() - DEFAULT_INTERVAL_NANOS));
+    return operations.values().stream()
+        .limit(1)
+        .flatMap(trace -> trace.read().isEmpty() ? trace.lastHeard().stream() : Stream.empty())
+        .mapToLong(Message::sentNanos)
+        .reduce(ofEvidence, Math::min);
+  }
+
+  /** Selects messages in order of importance, and returns them in time order. */
+  private List<Message> selectMessages(List<Message> interval) {
+    List<Integer> evidence =
+        shownOperations(violation).stream().map(violation.history()::place).toList();
+    List<String> nodes = violation.nodes();
+    List<Message> latestFirst =
+        interval.reversed().stream().filter(Message::connectsNodes).toList();
+    List<Message> ranked = new ArrayList<>();
+    for (int operation : evidence) {
+      interval.stream()
+          .filter(each -> Objects.equals(each.operation(), operation))
+          .limit(MAX_PER_OPERATION)
+          .forEach(ranked::add);
+    }
+    for (OperationTrace trace : operations.values()) {
+      List<Message> during =
+          Stream.concat(trace.sent().stream(), trace.read().stream())
+              .sorted(Comparator.comparingInt(Message::id))
+              .toList();
+      rarestFirst(onePer(during, TraceAnalysis::channel)).stream()
+          .limit(MAX_PER_OPERATION)
+          .forEach(ranked::add);
+    }
+    onePer(
+            latestFirst.stream().filter(each -> !each.fate().isEmpty()).toList(),
+            TraceAnalysis::link)
+        .stream()
+        .limit(MAX_FAULTY_DELIVERIES)
+        .forEach(ranked::add);
+    // The last message of each type tells the state of the node that gave the wrong answer.
+    ranked.addAll(
+        rarestFirst(
+            onePer(
+                latestFirst.stream()
+                    .filter(each ->
+                        nodes.isEmpty() || nodes.contains(each.to()) || nodes.contains(each.from()))
+                    .toList(),
+                each -> nodes.contains(each.to()) + " " + type(each))));
+    Set<Message> candidates = new LinkedHashSet<>(interval);
+    return ranked.stream()
+        .filter(candidates::contains)
+        .distinct()
+        .limit(MAX_MESSAGES)
+        .sorted(Comparator.comparingInt(Message::id))
+        .toList();
+  }
+
+  private static String link(Message message) {
+    return message.from() + " " + message.to();
+  }
+
+  private static String channel(Message message) {
+    return link(message) + " " + type(message);
+  }
+
+  private static String type(Message message) {
+    if (!message.type().isEmpty()) {
+      return message.type();
+    }
+    String masked = FindingMatcher.mask(message.text().replaceAll("\\\\x..", ""));
+    return masked.substring(0, Math.min(masked.length(), TYPE_PREFIX_LENGTH));
+  }
+
+  /** Returns the first message of each group. */
+  private static List<Message> onePer(List<Message> messages, Function<Message, String> group) {
+    Set<String> seen = new LinkedHashSet<>();
+    return messages.stream().filter(each -> seen.add(group.apply(each))).toList();
+  }
+
+  /** Sorts by how often each type occurs in the run, so that heartbeats come last. */
+  private List<Message> rarestFirst(List<Message> some) {
+    return some.stream()
+        .sorted(Comparator.comparingInt(each -> typeCounts.getOrDefault(type(each), 0)))
+        .toList();
+  }
+
+  private List<DiskCall> selectDiskCalls() {
+    List<DiskLog.Call> ranked = new ArrayList<>();
+    for (OperationTrace trace : operations.values()) {
+      Set<String> seen = new LinkedHashSet<>();
+      trace.diskCalls().stream()
+          .filter(call -> seen.add(call.name + call.file))
+          .forEach(ranked::add);
+    }
+    return ranked.stream()
+        .distinct()
+        .limit(MAX_DISK_CALLS)
+        .sorted(Comparator.comparingLong(call -> call.nanos))
+        .map(call -> new DiskCall(call.nanos, call.node, call.describe()))
+        .toList();
+  }
+
+  private PowerLoss describe(DiskLog.PowerLoss loss) {
+    List<Message> sent = sentAfterLostChange(loss);
+    return new PowerLoss(
+        loss.nanos(),
+        loss.node(),
+        loss.losses().stream().limit(MAX_LOST_FILES).map(DiskLog.Loss::file).toList(),
+        sent.size(),
+        mostRelevant(sent).stream().sorted(Comparator.comparingInt(Message::id)).toList());
+  }
+
+  /** Returns what a node sent to nodes and clients between its first lost change and the loss. */
+  private List<Message> sentAfterLostChange(DiskLog.PowerLoss loss) {
+    long fromNanos =
+        loss.losses().stream()
+            .flatMap(each -> each.change().stream())
+            .mapToLong(call -> call.nanos)
+            .min()
+            .orElse(Long.MAX_VALUE);
+    return messages.stream()
+        .filter(each -> each.from().equals(loss.node()))
+        .filter(each -> fromNanos <= each.sentNanos() && each.sentNanos() <= loss.nanos())
+        .filter(each -> each.connectsNodes() || each.operation() != null)
+        .toList();
+  }
+
+  /** Returns the responses that are part of the evidence, then the first message of each type. */
+  private List<Message> mostRelevant(List<Message> sent) {
+    return Stream.concat(
+            sent.stream().filter(each -> operations.containsKey(each.operation())),
+            onePer(sent, TraceAnalysis::channel).stream())
+        .distinct()
+        .limit(MAX_SENT_AFTER_WRITE)
+        .toList();
+  }
+
+  private List<Stack> selectStacks() {
+    List<Stack> ranked = new ArrayList<>();
+    Optional<Integer> impossible = violation.impossibleInvocation().map(violation.history()::place);
+    impossible
+        .map(operations::get)
+        .ifPresent(trace -> ranked.add(ofSend(trace.response(), "the impossible result")));
+    for (DiskLog.PowerLoss powerLoss : powerLosses) {
+      for (DiskLog.Loss loss : powerLoss.losses()) {
+        loss.change().ifPresent(call -> ranked.add(ofCall(call, "made a change that was lost")));
+        loss.sync()
+            .ifPresent(call -> ranked.add(ofCall(call, "began a sync that did not succeed")));
+      }
+      mostRelevant(sentAfterLostChange(powerLoss)).stream()
+          .limit(1)
+          .forEach(message -> ranked.add(ofSend(message, "a message after the lost change")));
+    }
+    operations.forEach((index, trace) -> {
+      String when = "while it handled #" + index;
+      List<DiskLog.Call> latestFirst = trace.diskCalls().reversed();
+      Stream.concat(
+              latestFirst.stream().filter(call -> !call.isSync()).limit(1),
+              latestFirst.stream().filter(DiskLog.Call::isSync).limit(1))
+          .forEach(call -> ranked.add(ofCall(call, "used its disk " + when)));
+      ranked.add(ofSend(trace.response(), "the response to #" + index));
+      trace.sent().stream().limit(1).forEach(each -> ranked.add(ofSend(each, "a message " + when)));
+    });
+    Set<List<String>> seen = new LinkedHashSet<>();
+    return ranked.stream()
+        .filter(stack -> !stack.frames().isEmpty() && seen.add(stack.frames()))
+        .limit(MAX_STACKS)
+        .toList();
+  }
+
+  private Stack ofSend(Message message, String what) {
+    String title =
+        "%s sent %s%s to %s"
+            .formatted(
+                message.from(),
+                what,
+                message.type().isEmpty() ? "" : " (" + message.type() + ")",
+                message.connectsNodes() ? message.to() : "the client");
+    return new Stack(message.sentNanos(), message.from(), title, frames(log.stack(message)));
+  }
+
+  private Stack ofCall(DiskLog.Call call, String what) {
+    String title = "%s %s (%s)".formatted(call.node, what, call.describe());
+    return new Stack(call.nanos, call.node, title, frames(call.stack));
+  }
+
+  private List<String> frames(List<StackFrame> stack) {
+    return FrameText.of(sourceLines.resolve(stack));
+  }
+}

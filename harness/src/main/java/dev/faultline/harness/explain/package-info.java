@@ -1,0 +1,16 @@
+/**
+ * Explains the first violation of a stored run. {@link dev.faultline.harness.explain.Explainer}
+ * coordinates three steps, each of which relies on deterministic replay:
+ *
+ * <ol>
+ *   <li>It minimizes the run, with the package {@code shrink}.
+ *   <li>It replays the result once with a {@code Capture}, which records the network traffic, the
+ *       disk calls and the stacks. {@code TraceAnalysis} selects what is relevant from those.
+ *   <li>{@code Experiments} runs variations of the run: branches from several times, and runs that
+ *       lack one fault. {@code LogAnalysis} compares their logs.
+ * </ol>
+ */
+@NullMarked
+package dev.faultline.harness.explain;
+
+import org.jspecify.annotations.NullMarked;

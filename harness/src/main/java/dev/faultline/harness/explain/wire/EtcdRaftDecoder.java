@@ -1,0 +1,212 @@
+package dev.faultline.harness.explain.wire;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.StringJoiner;
+
+/**
+ * Decodes the Raft messages in the HTTP bodies of etcd's peer protocol. The framing is that of
+ * etcd's package {@code rafthttp}, and the field numbers are those of {@code raft.proto} and {@code
+ * raft_internal.proto}.
+ */
+final class EtcdRaftDecoder {
+
+  /** The names of the message types, by number. */
+  private static final List<String> TYPES =
+      List.of(
+          "MsgHup",
+          "MsgBeat",
+          "MsgProp",
+          "MsgApp",
+          "MsgAppResp",
+          "MsgVote",
+          "MsgVoteResp",
+          "MsgSnap",
+          "MsgHeartbeat",
+          "MsgHeartbeatResp",
+          "MsgUnreachable",
+          "MsgSnapStatus",
+          "MsgCheckQuorum",
+          "MsgTransferLeader",
+          "MsgTimeoutNow",
+          "MsgReadIndex",
+          "MsgReadIndexResp",
+          "MsgPreVote",
+          "MsgPreVoteResp");
+
+  /** The requests in an entry, by field number from {@link #FIRST_REQUEST_FIELD} on. */
+  private static final List<String> REQUESTS =
+      List.of(
+          "Range",
+          "Put",
+          "DeleteRange",
+          "Txn",
+          "Compaction",
+          "LeaseGrant",
+          "LeaseRevoke",
+          "Alarm",
+          "LeaseCheckpoint");
+
+  private static final int FIRST_REQUEST_FIELD = 3;
+  private static final int MAX_SHOWN_ENTRIES = 3;
+
+  // The frame types of the stream that carries only MsgApp.
+  private static final int LINK_HEARTBEAT = 0;
+  private static final int ENTRIES_ONLY = 1;
+
+  private final ByteBuffer body;
+  private final List<WireMessage> messages = new ArrayList<>();
+
+  /** The offset of the current frame. */
+  private int start;
+
+  private EtcdRaftDecoder(byte[] body) {
+    this.body = ByteBuffer.wrap(body);
+  }
+
+  /** Returns whether the bodies of requests for {@code target} can hold Raft messages. */
+  static boolean accepts(String target) {
+    return target.equals("/raft") || target.equals("/raft/snapshot") || isStream(target);
+  }
+
+  /** Returns whether the response for {@code target} is an endless stream of Raft messages. */
+  static boolean isStream(String target) {
+    return target.startsWith("/raft/stream/");
+  }
+
+  /**
+   * Returns the complete messages in a body, with offsets in that body. Their texts do not repeat
+   * their types.
+   */
+  static List<WireMessage> decode(String target, byte[] body) {
+    EtcdRaftDecoder decoder = new EtcdRaftDecoder(body);
+    try {
+      decoder.decode(target);
+    } catch (BufferUnderflowException | InvalidProtocolBufferException unused) {
+      // The rest is incomplete, or belongs to another system that uses the same path.
+    }
+    return decoder.messages;
+  }
+
+  private void decode(String target) throws InvalidProtocolBufferException {
+    if (target.equals("/raft")) {
+      addMessage(read(body.remaining()));
+    } else if (target.equals("/raft/snapshot")) {
+      addMessage(read(body.getLong())); // The database follows.
+    } else {
+      boolean hasFrameTypes = target.startsWith("/raft/stream/msgapp");
+      for (; body.hasRemaining(); start = body.position()) {
+        switch (hasFrameTypes ? body.get() : -1) {
+          case LINK_HEARTBEAT -> {}
+          case ENTRIES_ONLY -> addEntriesOnly();
+          default -> addMessage(read(body.getLong()));
+        }
+      }
+    }
+  }
+
+  private UnknownFieldSet read(long length) throws InvalidProtocolBufferException {
+    if (length < 0 || length > body.remaining()) {
+      throw new BufferUnderflowException();
+    }
+    return UnknownFieldSet.parseFrom(ByteString.copyFrom(body, (int) length));
+  }
+
+  /** Decodes a MsgApp that continues the previous one, so that only its entries are sent. */
+  private void addEntriesOnly() throws InvalidProtocolBufferException {
+    List<UnknownFieldSet> entries = new ArrayList<>();
+    for (long left = body.getLong(); left > 0; left--) {
+      entries.add(read(body.getLong()));
+    }
+    add("MsgApp", "commit=" + body.getLong() + " " + describeEntries(entries));
+  }
+
+  private void addMessage(UnknownFieldSet message) throws InvalidProtocolBufferException {
+    long type = number(message, 1);
+    if (number(message, 2) == 0 || type < 0 || type >= TYPES.size()) {
+      return; // A message without a receiver only keeps the connection alive.
+    }
+    StringJoiner text = new StringJoiner(" ");
+    addNonZero(text, "term", number(message, 4));
+    addNonZero(text, "logTerm", number(message, 5));
+    addNonZero(text, "index", number(message, 6));
+    addNonZero(text, "commit", number(message, 8));
+    addNonZero(text, "reject", number(message, 10));
+    addNonZero(text, "rejectHint", number(message, 11));
+    UnknownFieldSet snapshot = nested(nested(message, 9), 2);
+    addNonZero(text, "snapshotIndex", number(snapshot, 2));
+    addNonZero(text, "snapshotTerm", number(snapshot, 3));
+    String name = TYPES.get((int) type);
+    if (!bytes(message, 12).isEmpty()) {
+      text.add("context=" + ByteText.of(bytes(message, 12).toByteArray()));
+    }
+    if (!name.startsWith("MsgReadIndex")) { // Their entry holds only the ID of the request.
+      List<UnknownFieldSet> entries = new ArrayList<>();
+      for (ByteString entry : message.getField(7).getLengthDelimitedList()) {
+        entries.add(UnknownFieldSet.parseFrom(entry));
+      }
+      text.add(describeEntries(entries));
+    }
+    add(name, text.toString());
+  }
+
+  private void add(String type, String details) {
+    messages.add(new WireMessage(body.position(), body.position() - start, 0, type, details));
+  }
+
+  private static void addNonZero(StringJoiner text, String name, long value) {
+    if (value != 0) {
+      text.add(name + "=" + Long.toUnsignedString(value));
+    }
+  }
+
+  private static String describeEntries(List<UnknownFieldSet> entries) {
+    StringJoiner text = new StringJoiner("; ", "entries=[", "]").setEmptyValue("");
+    for (UnknownFieldSet entry : entries.stream().limit(MAX_SHOWN_ENTRIES).toList()) {
+      long index = number(entry, 3);
+      text.add((index == 0 ? "" : index + ": ") + describeCommand(entry));
+    }
+    if (entries.size() > MAX_SHOWN_ENTRIES) {
+      text.add((entries.size() - MAX_SHOWN_ENTRIES) + " more");
+    }
+    return text.toString();
+  }
+
+  private static String describeCommand(UnknownFieldSet entry) {
+    if (number(entry, 1) != 0) {
+      return "configuration change";
+    }
+    try {
+      UnknownFieldSet request = nested(entry, 4);
+      for (int i = 0; i < REQUESTS.size(); i++) {
+        byte[] fields = bytes(request, FIRST_REQUEST_FIELD + i).toByteArray();
+        if (fields.length > 0) {
+          return REQUESTS.get(i) + " " + ProtobufText.ofEtcd(REQUESTS.get(i) + "Request", fields);
+        }
+      }
+    } catch (InvalidProtocolBufferException unused) {
+      // Other systems use etcd's transport with their own commands.
+    }
+    return bytes(entry, 4).isEmpty() ? "empty" : ByteText.of(bytes(entry, 4).toByteArray());
+  }
+
+  private static long number(UnknownFieldSet message, int field) {
+    List<Long> values = message.getField(field).getVarintList();
+    return values.isEmpty() ? 0 : values.getLast();
+  }
+
+  private static ByteString bytes(UnknownFieldSet message, int field) {
+    List<ByteString> values = message.getField(field).getLengthDelimitedList();
+    return values.isEmpty() ? ByteString.EMPTY : values.getLast();
+  }
+
+  private static UnknownFieldSet nested(UnknownFieldSet message, int field)
+      throws InvalidProtocolBufferException {
+    return UnknownFieldSet.parseFrom(bytes(message, field));
+  }
+}

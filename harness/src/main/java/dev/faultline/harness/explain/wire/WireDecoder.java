@@ -1,0 +1,57 @@
+package dev.faultline.harness.explain.wire;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Decodes one direction of a connection. Any input is accepted: decoding stops at the first bytes
+ * that are incomplete or malformed.
+ */
+public abstract sealed class WireDecoder permits Http1Decoder, Http2Decoder {
+
+  /**
+   * The messages in one direction of a connection.
+   *
+   * @param decodedBytes how many leading bytes were understood. They include control frames, for
+   *     which there are no messages.
+   */
+  public record Direction(List<WireMessage> messages, int decodedBytes) {}
+
+  /** The messages of a connection. */
+  public record Connection(Direction fromClient, Direction fromServer) {}
+
+  final byte[] data;
+  private final List<WireMessage> messages = new ArrayList<>();
+
+  /** The offset up to which {@link #data} has been decoded. */
+  int position;
+
+  WireDecoder(byte[] data) {
+    this.data = data;
+  }
+
+  /** Decodes a connection. If its protocol is unknown, no bytes are decoded. */
+  public static Connection decode(byte[] fromClient, byte[] fromServer) {
+    if (Http2Decoder.hasPreface(fromClient)) {
+      Http2Decoder client = new Http2Decoder(fromClient, null);
+      return new Connection(client.decodeAll(), new Http2Decoder(fromServer, client).decodeAll());
+    }
+    Http1Decoder client = new Http1Decoder(fromClient, null);
+    return new Connection(client.decodeAll(), new Http1Decoder(fromServer, client).decodeAll());
+  }
+
+  /** Decodes the next unit at {@link #position}, and returns false if there is none. */
+  abstract boolean decodeNext();
+
+  final Direction decodeAll() {
+    while (position < data.length && decodeNext()) {
+      // The condition advances the position.
+    }
+    return new Direction(messages, position);
+  }
+
+  final void add(int end, int sizeBytes, int exchange, String type, String details) {
+    String text = ByteText.shorten((type + " " + details).strip());
+    messages.add(new WireMessage(end, sizeBytes, exchange, type, text));
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * Decodes the bytes of captured TCP connections into messages: HTTP/1, HTTP/2 with gRPC, and etcd's
+ * Raft messages. The entry point is {@link dev.faultline.harness.explain.wire.WireDecoder}.
+ */
+@NullMarked
+package dev.faultline.harness.explain.wire;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,78 @@
+package dev.faultline.harness.explain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.results.WallReading;
+import dev.faultline.results.explain.Explanation.LogLine;
+import dev.faultline.results.explain.Explanation.Logs;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class LogAnalysisTest {
+
+  private static final List<String> N1 = List.of("n1");
+  private static final String STARTED = "00:00:01.000 started on port 20001\n";
+  private static final String SKIPPED = "00:00:02.000 skipped entry 17\n";
+  private static final String RESTARTED = "00:00:02.500 restarted\n";
+
+  @TempDir Path directory;
+
+  private Path logs(String text) throws IOException {
+    Path logs = Files.createTempDirectory(directory, "logs");
+    Files.writeString(Files.createDirectory(logs.resolve("n1")).resolve("node.log"), text);
+    return logs;
+  }
+
+  /** Analyzes a run whose violation is at 3 s. */
+  private LogAnalysis analysis(String log) throws IOException {
+    return new LogAnalysis(logs(log), false, N1, new WallReading(Instant.EPOCH, 0), 3_000_000_000L);
+  }
+
+  @Test
+  void findsTheLinesOfFailingBranchesThatPassingBranchesLack() throws IOException {
+    LogAnalysis analysis = analysis(STARTED + SKIPPED + RESTARTED + "00:00:04.000 too late\n");
+    analysis.addRun(logs(STARTED + SKIPPED.replace("17", "4") + RESTARTED), true, false);
+    analysis.addRun(logs(STARTED), false, true);
+
+    assertThat(analysis.select(N1).distinctive())
+        .map(each -> each.line().text())
+        .containsExactly("restarted", "skipped entry 17");
+
+    analysis.addRun(logs(STARTED.replace("20001", "20011") + RESTARTED), false, false);
+
+    Logs logs = analysis.select(N1);
+    assertThat(logs.distinctive())
+        .map(each -> each.line().text() + ": " + each.failingRuns() + ", " + each.passingRuns())
+        .containsExactly("skipped entry 17: 2, 0");
+    assertThat(logs.recent()).map(LogLine::text).endsWith("restarted");
+  }
+
+  @Test
+  void showsALongPanicFromItsFirstLine() throws IOException {
+    String panic =
+        """
+        {"level":"panic","ts":"2024-01-01T00:00:02.900Z","msg":"tocommit(12) is out of range"}
+        panic: tocommit(12) is out of range
+
+        goroutine 7 [running]:
+        """
+            + "raft.(*raftLog).commitTo()\n\tlog.go:237\n".repeat(50);
+
+    Logs logs = analysis(STARTED + panic + "00:00:02.950 stopping\n").select(N1);
+
+    assertThat(logs.panics().getFirst().lines())
+        .startsWith(
+            "PANIC tocommit(12) is out of range",
+            "panic: tocommit(12) is out of range",
+            "goroutine 7 [running]:",
+            "raft.(*raftLog).commitTo()");
+    assertThat(logs.recent())
+        .map(LogLine::text)
+        .containsExactly("started on port 20001", "stopping");
+  }
+}

@@ -1,0 +1,324 @@
+package dev.faultline.results.explain;
+
+import dev.faultline.results.explain.Explanation.BranchPoint;
+import dev.faultline.results.explain.Explanation.Cause;
+import dev.faultline.results.explain.Explanation.DistinctiveLine;
+import dev.faultline.results.explain.Explanation.LogLine;
+import dev.faultline.results.explain.Explanation.Logs;
+import dev.faultline.results.explain.Explanation.Operation;
+import dev.faultline.results.explain.Explanation.Panic;
+import dev.faultline.results.explain.Explanation.PowerLoss;
+import dev.faultline.results.explain.Explanation.Stack;
+import dev.faultline.results.explain.Explanation.Trace;
+import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ResultScreen;
+import dev.faultline.results.text.ScreenStyle;
+import dev.faultline.results.text.ScreenText;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Renders an {@link Explanation} for a terminal. Parts without content are left out. */
+public final class ExplanationText {
+
+  /** The number of characters in the plot of a failure rate, from 0% to 100%. */
+  private static final int PLOT_COLUMNS = 21;
+
+  /** The number of lines after which a message or a log line is cut off. */
+  private static final int MAX_ROWS = 3;
+
+  private static final int MAX_FRAMES = 14;
+  private static final int MAX_TREE_LINES = 50;
+
+  private final Explanation explanation;
+  private final ScreenStyle style;
+  private final List<String> lines = new ArrayList<>();
+
+  private ExplanationText(Explanation explanation, ScreenStyle style) {
+    this.explanation = explanation;
+    this.style = style;
+  }
+
+  /** Returns the whole text, which ends with the path {@code report}. */
+  public static String of(Explanation explanation, ScreenStyle style, String report) {
+    ResultScreen screen = new ResultScreen(style, "INVALID", explanation.claim());
+    explanation.notes().forEach(note -> screen.text("note", note));
+    screen.lines(new ExplanationText(explanation, style).sections());
+    return screen.endWith("report", report);
+  }
+
+  private List<String> sections() {
+    Trace trace = explanation.trace();
+    story();
+    operations();
+    causes();
+    branchPoints();
+    if (trace != null) {
+      messages(trace);
+      disk(trace);
+      stacks(trace);
+    }
+    logs(explanation.logs());
+    lines.add("");
+    if (trace != null) {
+      paragraph(ResultScreen.label("exported"), String.join(", ", trace.files()));
+    }
+    return lines;
+  }
+
+  private void heading(String title) {
+    lines.add("");
+    lines.addAll(style.wrap("", title));
+  }
+
+  private void paragraph(String lead, String text) {
+    lines.addAll(style.wrap(lead, text));
+  }
+
+  /** Adds text from the system under test, which may have no spaces at which to wrap it. */
+  private void excerpt(String lead, String text) {
+    int room = Math.max(style.width() - lead.length(), PLOT_COLUMNS);
+    String rest = text.strip();
+    for (int row = 1; row == 1 || !rest.isEmpty(); row++) {
+      String part = ScreenText.fitting(rest, room);
+      int blank = part.lastIndexOf(' ');
+      if (part.length() < rest.length() && row == MAX_ROWS) {
+        part = ScreenText.fitting(rest, room - 1) + "…";
+        rest = "";
+      } else {
+        part = part.length() < rest.length() && blank > room / 2 ? part.substring(0, blank) : part;
+        rest = rest.substring(part.length()).stripLeading();
+      }
+      lines.add(((row == 1 ? lead : " ".repeat(lead.length())) + part).stripTrailing());
+    }
+  }
+
+  private static String time(@Nullable Long nanos) {
+    return String.format("%8s  ", nanos == null ? "" : NumberText.seconds(nanos));
+  }
+
+  private void story() {
+    heading("What happened (times in seconds)");
+    explanation.story().forEach(step -> paragraph(time(step.nanos()), step.text()));
+  }
+
+  private void operations() {
+    if (!explanation.operations().isEmpty()) {
+      heading("Operations");
+    }
+    String indent = time(null);
+    for (Operation operation : explanation.operations()) {
+      excerpt(
+          time(operation.startNanos()),
+          "#%d %s".formatted(operation.index(), operation.summary())
+              + (operation.impossible() ? "  <- impossible result" : ""));
+      if (!operation.metadata().isEmpty()) {
+        excerpt(indent + "  ", operation.metadata());
+      }
+      if (!operation.observations().isEmpty()) {
+        paragraph(indent + "  ", String.join(" ", operation.observations()));
+      }
+    }
+  }
+
+  private void causes() {
+    if (!explanation.causes().isEmpty()) {
+      heading("What was necessary");
+    }
+    for (Cause cause : explanation.causes()) {
+      String counts =
+          "%s runs fail without it".formatted(cause.without().counts())
+              + (cause.with().runs() == 0 ? "" : ", " + cause.with().counts() + " with it");
+      paragraph(
+          String.format("  %-12s ", cause.conclusion()),
+          cause.fault()
+              + ": "
+              + ScreenText.unbroken(counts)
+              + (cause.otherViolations() == 0
+                  ? ""
+                  : "; %d without it have another violation".formatted(cause.otherViolations())));
+    }
+  }
+
+  private void branchPoints() {
+    if (explanation.branchPoints().isEmpty()) {
+      return;
+    }
+    heading("When it became inevitable");
+    lines.add("  branch  0%               100%   failures  95% interval");
+    for (BranchPoint point : explanation.branchPoints()) {
+      FailureRate rate = point.rate();
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "%s%s  %9s  %.0f%% to %.0f%%",
+              time(point.nanos()),
+              plot(rate),
+              rate.counts(),
+              100 * rate.low(),
+              100 * rate.high()));
+    }
+    paragraph("  ", explanation.onset());
+  }
+
+  /** Draws the failure rate as {@code o} on a line that spans its confidence interval. */
+  private static String plot(FailureRate rate) {
+    StringBuilder plot = new StringBuilder(" ".repeat(PLOT_COLUMNS));
+    for (int i = column(rate.low()); i <= column(rate.high()); i++) {
+      plot.setCharAt(i, i == column(rate.share()) ? 'o' : '-');
+    }
+    return plot.toString();
+  }
+
+  private static int column(double share) {
+    return (int) Math.round(share * (PLOT_COLUMNS - 1));
+  }
+
+  private record Row(long nanos, String parties, String text) {
+
+    static Row of(Message message) {
+      String fate = message.fate();
+      return new Row(
+          message.sentNanos(),
+          message.from() + (message.arrivedNanos() == null ? " -x " : " -> ") + message.to(),
+          (fate.isEmpty() ? "" : "[" + fate + "] ")
+              + (message.operation() == null ? "" : "#" + message.operation() + " ")
+              + message.text());
+    }
+  }
+
+  private void messages(Trace trace) {
+    if (trace.messages().isEmpty()) {
+      return;
+    }
+    heading(
+        "Messages (the most relevant %d; %s were sent from %s s on)"
+            .formatted(
+                trace.messages().size(),
+                NumberText.count(trace.messageCount()),
+                NumberText.seconds(trace.fromNanos())));
+    rows(
+        "",
+        Stream.concat(
+                trace.messages().stream().map(Row::of),
+                trace.diskCalls().stream()
+                    .map(call -> new Row(call.nanos(), call.node() + " disk", call.text())))
+            .sorted(Comparator.comparingLong(Row::nanos))
+            .toList());
+  }
+
+  private void rows(String indent, List<Row> rows) {
+    int width = rows.stream().mapToInt(row -> row.parties().length()).max().orElse(0);
+    for (Row row : rows) {
+      String padding = " ".repeat(width - row.parties().length() + 2);
+      excerpt(indent + time(row.nanos()) + row.parties() + padding, row.text());
+    }
+  }
+
+  private void disk(Trace trace) {
+    heading("Disk");
+    if (trace.powerLosses().isEmpty()) {
+      paragraph(
+          "  ",
+          trace.harmlessPowerLosses() == 0
+              ? "No node lost power before the violation, so no written data was discarded."
+              : "No power loss before the violation discarded any data.");
+    }
+    for (PowerLoss loss : trace.powerLosses()) {
+      paragraph(time(loss.nanos()), loss.node() + " lost power.");
+      for (Explanation.LostFile file : loss.files()) {
+        paragraph(time(null), file.summary());
+        if (!file.sample().isEmpty()) {
+          excerpt(time(null) + "  lost: ", file.sample());
+        }
+      }
+      if (loss.sentCount() > 0) {
+        paragraph(
+            time(null),
+            "After the first lost change, %s sent %s%s:"
+                .formatted(
+                    loss.node(),
+                    NumberText.count(loss.sentCount(), "message"),
+                    loss.sentCount() > loss.sent().size() ? ", including" : ""));
+        rows("       ", loss.sent().stream().map(Row::of).toList());
+      }
+    }
+  }
+
+  private void stacks(Trace trace) {
+    if (!trace.callTrees().isEmpty() || !trace.stacks().isEmpty()) {
+      heading("Code");
+    }
+    for (Stack tree : trace.callTrees()) {
+      paragraph(time(tree.nanos()), tree.title() + ":");
+      List<String> shown = outerLevels(tree.frames());
+      shown.forEach(line -> excerpt(" ".repeat(4 + indentation(line)), line));
+      omitted(tree.frames().size() - shown.size());
+    }
+    for (Stack stack : trace.stacks()) {
+      paragraph(time(stack.nanos()), stack.title() + ":");
+      stack.frames().stream().limit(MAX_FRAMES).forEach(frame -> excerpt("    ", frame));
+      omitted(stack.frames().size() - MAX_FRAMES);
+    }
+  }
+
+  /** Returns as many of the outer levels of a call tree as fit. */
+  private static List<String> outerLevels(List<String> tree) {
+    int firstHidden =
+        tree.stream()
+            .mapToInt(ExplanationText::indentation)
+            .sorted()
+            .skip(MAX_TREE_LINES)
+            .findFirst()
+            .orElse(Integer.MAX_VALUE);
+    return tree.stream()
+        .filter(line -> indentation(line) < Math.max(1, firstHidden))
+        .limit(MAX_TREE_LINES)
+        .toList();
+  }
+
+  private static int indentation(String line) {
+    return line.length() - line.stripLeading().length();
+  }
+
+  private void omitted(int count) {
+    if (count > 0) {
+      lines.add("    … and " + count + " more, in the report and in explain.json");
+    }
+  }
+
+  private void logs(Logs logs) {
+    if (logs.panics().isEmpty() && logs.distinctive().isEmpty() && logs.recent().isEmpty()) {
+      return;
+    }
+    heading("Logs");
+    for (Panic panic : logs.panics()) {
+      lines.add("  " + panic.node() + " reported a fatal error:");
+      for (String line : panic.lines()) {
+        excerpt(line.isEmpty() || line.charAt(0) > ' ' ? "    " : "      ", line);
+      }
+    }
+    if (!logs.distinctive().isEmpty()) {
+      paragraph(
+          "  ",
+          "Typical of failures, with the counts among %d failing and %d passing runs:"
+              .formatted(logs.failingRuns(), logs.passingRuns()));
+    } else if (logs.passingRuns() > 0) {
+      paragraph("  ", "No line distinguishes the failing runs from the passing ones.");
+    }
+    for (DistinctiveLine each : logs.distinctive()) {
+      logLine(each.line(), "(%d, %d) ".formatted(each.failingRuns(), each.passingRuns()));
+    }
+    if (!logs.recent().isEmpty()) {
+      lines.add("  The last lines before the violation:");
+      logs.recent().forEach(line -> logLine(line, ""));
+    }
+  }
+
+  private void logLine(LogLine line, String counts) {
+    excerpt(time(line.nanos()) + line.node() + "  ", counts + line.text());
+  }
+}
