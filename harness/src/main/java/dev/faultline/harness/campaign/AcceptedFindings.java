@@ -11,7 +11,7 @@ import java.util.Map;
 
 /**
  * The contents of {@code accepted.yaml}: the known findings that a project accepts, each with a
- * reason. They are identified by the ids that campaigns print. Immutable.
+ * reason. They are identified by the ids that campaigns and hunts print. Immutable.
  *
  * <pre>{@code
  * F-3f2a91c0: stale reads after a pause, until 4.2 is out
@@ -21,7 +21,8 @@ import java.util.Map;
  */
 public record AcceptedFindings(Path file, Map<String, String> reasons) {
 
-  private static final String NAME = "accepted.yaml";
+  /** The default name of the file. */
+  public static final String NAME = "accepted.yaml";
 
   /**
    * Reads the accepted findings of a campaign from the campaign file's directory, or from the
@@ -34,7 +35,11 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
    */
   public static AcceptedFindings of(String campaign) throws IOException {
     Path named = Path.of(campaign);
-    Path file = Files.exists(named) ? named.resolveSibling(NAME) : Path.of(NAME);
+    return read(Files.exists(named) ? named.resolveSibling(NAME) : Path.of(NAME));
+  }
+
+  /** Like {@link #of}, for the accepted findings in {@code file}. */
+  public static AcceptedFindings read(Path file) throws IOException {
     Map<String, String> reasons = new LinkedHashMap<>();
     if (Files.exists(file)) {
       YamlNode.Mapping content = YamlNode.read(file).mapping(NAME, List.of());
@@ -49,7 +54,7 @@ public record AcceptedFindings(Path file, Map<String, String> reasons) {
     if (!entry.getKey().matches("F-[0-9a-f]{8}")) {
       throw new UserError(
           entry.getValue().where(),
-          "'%s' is not a finding identifier; use one that a campaign printed, such as F-3f2a91c0"
+          "'%s' is not a finding identifier; use one that a campaign or a hunt printed, such as F-3f2a91c0"
               .formatted(entry.getKey()));
     }
     return entry.getKey();

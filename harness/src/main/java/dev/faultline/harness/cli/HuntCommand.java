@@ -2,6 +2,9 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
+import dev.faultline.harness.TextFile;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.hunt.CodeFile;
@@ -35,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
@@ -127,6 +131,21 @@ final class HuntCommand extends FaultlineCommand {
   Path regressions = Path.of("hunt-regressions.txt");
 
   @Option(
+      names = "--accepted",
+      paramLabel = "FILE",
+      description =
+          "File of known findings, as for campaigns. A run that has only these is counted, but does not fail the hunt. Default: accepted.yaml, if it exists.")
+  @Nullable Path accepted;
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "NAMES",
+      split = ",",
+      description =
+          "Comma-separated workloads, faults and maintenance operations that the hunt must not choose. WORKLOAD:OPERATION, such as requests:txn, excludes one type of request.")
+  List<String> excluded = new ArrayList<>();
+
+  @Option(
       names = "--progress",
       paramLabel = "MODE",
       description =
@@ -159,7 +178,13 @@ final class HuntCommand extends FaultlineCommand {
     long inThisJvm = PatchedJvmCommand.isChild() ? Math.min(runs, lastInThisJvm(begun)) : runs;
     HuntScreen screen = new HuntScreen(new RunOutput(err(), progress), begun, out);
     Hunt hunt =
-        new Hunt(given, begun.seed(), new Hunt.Limits(time, inThisJvm, untilFound), screen::ended);
+        new Hunt(
+            given,
+            begun.excluded(),
+            acceptedFindings(),
+            begun.seed(),
+            new Hunt.Limits(time, inThisJvm, untilFound),
+            screen::ended);
     if (unmodified && !PatchedJvmCommand.isChild() && hunt.lacksFaults()) {
       screen.line(
           "note: the system file disables faults, so none are injected; use --faults to enable some");
@@ -203,12 +228,20 @@ final class HuntCommand extends FaultlineCommand {
       if (totals.last() == inThisJvm && inThisJvm < runs && !(untilFound && totals.broken() > 0)) {
         return PatchedJvmCommand.CONTINUE;
       }
-      List<String> limits = interrupted.get() ? limits() : List.of();
+      List<String> limits = interrupted.get() ? limits() : acceptedOption();
       boolean isInHurry = interrupted.get() || (unmodified && hunt.isOutOfTime());
       return new HuntReport(this, begun, given, out, limits, isInHurry, json)
           .show(new RegressionFile(regressions))
           .status();
     }
+  }
+
+  private Set<String> acceptedFindings() throws IOException {
+    if (accepted != null && !Files.exists(accepted)) {
+      throw new UserError("--accepted", TextFile.missing(accepted));
+    }
+    Path file = accepted == null ? Path.of(AcceptedFindings.NAME) : accepted;
+    return AcceptedFindings.read(file).reasons().keySet();
   }
 
   private Hunt.Keeping keeping(HuntFile begun) {
@@ -224,7 +257,7 @@ final class HuntCommand extends FaultlineCommand {
 
   /**
    * Returns the command-line arguments that must be repeated to resume the hunt: its stop
-   * conditions and baseline. The other options are stored in the hunt's file.
+   * conditions, baseline and accepted findings. The other options are stored in the hunt's file.
    */
   private List<String> limits() {
     List<String> words = new ArrayList<>();
@@ -237,7 +270,12 @@ final class HuntCommand extends FaultlineCommand {
     if (beside != null) {
       words.addAll(List.of("--baseline", beside));
     }
+    words.addAll(acceptedOption());
     return words;
+  }
+
+  private List<String> acceptedOption() {
+    return accepted == null ? List.of() : List.of("--accepted", accepted.toString());
   }
 
   private static long lastInThisJvm(HuntFile begun) {
@@ -273,6 +311,7 @@ final class HuntCommand extends FaultlineCommand {
       if (beside != null) {
         words.add("--baseline=" + beside);
       }
+      words.addAll(acceptedOption());
       status = PatchedJvmCommand.run(words, compilers);
     }
     return status;
@@ -327,6 +366,7 @@ final class HuntCommand extends FaultlineCommand {
             seeded ? Scenario.resolve(given).seed() : Seed.fresh(),
             Optional.ofNullable(file),
             options,
+            excluded.stream().map(String::strip).distinct().toList(),
             part,
             new HuntRecord(),
             new Corpus());
@@ -335,9 +375,9 @@ final class HuntCommand extends FaultlineCommand {
   }
 
   private HuntFile resumed() throws IOException {
-    if (file != null || !scenarioOptions().isEmpty() || shard.isGiven()) {
+    if (file != null || !scenarioOptions().isEmpty() || shard.isGiven() || !excluded.isEmpty()) {
       throw mistake(
-          "--resume reuses the options that the hunt started with; remove -f, --shard and the scenario options");
+          "--resume reuses the options that the hunt started with; remove --exclude, -f, --shard and the scenario options");
     }
     return HuntFile.read(out);
   }

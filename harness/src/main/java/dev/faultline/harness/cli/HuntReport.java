@@ -17,6 +17,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.FindingKind;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.RunDirectory;
@@ -160,10 +161,17 @@ record HuntReport(
       String more = NumberText.count(finding.runs() - 1, "more run");
       printLabelled("similar", finding.others().isEmpty() ? more : more + "; see " + others());
     }
+    finding.ids().forEach((id, workload) -> printLabelled("id", id + " (" + workload + ")"));
+    // The run's own headline may be about an accepted violation.
+    boolean isHeadline =
+        checked.stream()
+            .flatMap(run -> FindingKind.allIn(run.results()).stream().limit(1))
+            .allMatch(first -> first.toString().equals(finding.kind()));
     return new HuntSummary.Finding(
         verdict,
         finding.kind(),
-        checked.map(FinishedRun::sentence).orElse(finding.summary()),
+        List.copyOf(finding.ids().keySet()),
+        checked.filter(unused -> isHeadline).map(FinishedRun::sentence).orElse(finding.summary()),
         finding.runs(),
         again,
         directory.orElse(null),

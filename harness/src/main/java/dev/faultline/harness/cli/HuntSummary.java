@@ -1,6 +1,7 @@
 package dev.faultline.harness.cli;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.google.common.collect.Maps;
 import dev.faultline.harness.hunt.Exercised;
 import dev.faultline.harness.hunt.HuntFigures;
 import dev.faultline.harness.hunt.HuntFile;
@@ -15,6 +16,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
   /**
    * The shortest run with one kind of finding.
    *
+   * @param ids the identifiers under which it can be accepted, one for each workload
    * @param runs how many runs had this kind
    * @param again the commands that reproduce the run
    * @param directory where the run is stored; null if it is not
@@ -41,6 +44,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
   record Finding(
       String verdict,
       String kind,
+      List<String> ids,
       String summary,
       long runs,
       List<String> again,
@@ -61,6 +65,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
       long huntedMillis,
       long simulatedMillis,
       Exercised exercised,
+      Map<String, Long> accepted,
       Coverage coverage,
       List<Finding> findings) {}
 
@@ -90,6 +95,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
         totals.huntedMillis(),
         totals.simulatedMillis(),
         hunt.record().exercised(),
+        hunt.record().acceptedRuns(),
         coverage(),
         findings);
   }
@@ -134,6 +140,19 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
       lines.add("workloads (runs): " + counted(tried.workloads()));
       lines.add("faults (runs): " + counted(tried.faults()));
     }
+    // Other kinds have too many variants for the screen, and they differ less.
+    Map<String, Long> faultVariants =
+        Maps.filterKeys(tried.faultVariants(), name -> name.matches("(disk|until):.*"));
+    if (!faultVariants.isEmpty()) {
+      lines.add("fault variants (runs; all are in hunt.json): " + counted(faultVariants));
+    }
+    if (!tried.variants().isEmpty()) {
+      lines.add("system variants (runs):");
+      bySetting(tried.variants()).forEach((name, runs) -> lines.add("  " + name + ": " + runs));
+    }
+    if (!record.acceptedRuns().isEmpty()) {
+      lines.add("accepted findings (runs): " + counted(record.acceptedRuns()));
+    }
     if (!tried.simulatorFaults().isEmpty()) {
       lines.add("optional simulator faults (runs): " + counted(tried.simulatorFaults()));
     }
@@ -148,6 +167,17 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
           .forEach(more -> lines.add("performance regression: " + more));
     }
     return lines;
+  }
+
+  /** Groups counts of {@code name=value} by name, as in {@code 10 (4), 50 (7)}. */
+  private static Map<String, String> bySetting(Map<String, Long> variants) {
+    Map<String, String> settings = new TreeMap<>();
+    variants.forEach((variant, runs) -> {
+      String[] parts = variant.split("=", 2);
+      String value = parts[parts.length - 1] + " (" + NumberText.count(runs) + ")";
+      settings.merge(parts[0], ScreenText.unbroken(value), (some, more) -> some + ", " + more);
+    });
+    return settings;
   }
 
   private static String counted(Map<String, Long> runs) {
@@ -170,7 +200,10 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
     if (findings.isEmpty()) {
       String headline =
           exitCode() == ExitCode.VALID
-              ? "no violation found in " + NumberText.count(totals().runs(), "run")
+              ? "no %sviolation found in %s"
+                  .formatted(
+                      hunt.record().acceptedRuns().isEmpty() ? "" : "new ",
+                      NumberText.count(totals().runs(), "run"))
               : "no run finished in time; raise the limit, for example with --time-limit 10m";
       return new ResultScreen(style, exitCode().word(), headline).endWith("continue", resume);
     }

@@ -1,10 +1,18 @@
 package dev.faultline.harness.hunt;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.plan.FaultStep;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -14,19 +22,38 @@ import java.util.stream.Stream;
  *
  * @param faults the kinds of fault in the runs' plans
  * @param simulatorFaults the optional simulator faults that the runs enabled
+ * @param faultVariants the variants of the built-in faults in the plans, such as {@code
+ *     kill:leader}
+ * @param variants the values of the system's variants, each as {@code name=value}
  */
 public record Exercised(
-    Map<String, Long> workloads, Map<String, Long> faults, Map<String, Long> simulatorFaults) {
+    Map<String, Long> workloads,
+    Map<String, Long> faults,
+    Map<String, Long> simulatorFaults,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Map<String, Long> faultVariants,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Map<String, Long> variants) {
 
-  static final Exercised NOTHING = new Exercised(Map.of(), Map.of(), Map.of());
+  static final Exercised NOTHING = new Exercised(Map.of(), Map.of(), Map.of(), Map.of(), Map.of());
+
+  /** Counted among the fault variants for a run in which a fault waited for writes. */
+  private static final String UNTIL_WRITES = "until:writes";
 
   public Exercised {
     workloads = Collections.unmodifiableMap(new TreeMap<>(workloads));
     faults = Collections.unmodifiableMap(new TreeMap<>(faults));
     simulatorFaults = Collections.unmodifiableMap(new TreeMap<>(simulatorFaults));
+    faultVariants = Collections.unmodifiableMap(new TreeMap<>(faultVariants));
+    variants = Collections.unmodifiableMap(new TreeMap<>(variants));
   }
 
-  static Exercised by(RunRequest run) {
+  /** Returns what one run tried, given the values that it had for the system's variants. */
+  static Exercised by(RunRequest run, List<String> variants) {
     SimulatorFaultOptions world = run.scenario().world();
     return new Exercised(
         once(Stream.of(run.scenario().workload())),
@@ -34,7 +61,15 @@ public record Exercised(
         once(
             world.added().stream()
                 .filter(fault -> !world.spared().contains(fault))
-                .map(SimulatorFault::word)));
+                .map(SimulatorFault::word)),
+        once(
+            Stream.concat(
+                run.plan().steps().stream()
+                    .map(FaultStep::fault)
+                    .filter(fault -> fault.kind() instanceof StandardFault)
+                    .map(fault -> fault.kind().word() + ":" + fault.variant().word()),
+                Stream.of(UNTIL_WRITES).filter(unused -> run.plan().waitsForWrites()))),
+        once(variants.stream()));
   }
 
   private static Map<String, Long> once(Stream<String> names) {
@@ -47,7 +82,9 @@ public record Exercised(
     return new Exercised(
         sum(workloads, other.workloads),
         sum(faults, other.faults),
-        sum(simulatorFaults, other.simulatorFaults));
+        sum(simulatorFaults, other.simulatorFaults),
+        sum(faultVariants, other.faultVariants),
+        sum(variants, other.variants));
   }
 
   private static Map<String, Long> sum(Map<String, Long> some, Map<String, Long> more) {

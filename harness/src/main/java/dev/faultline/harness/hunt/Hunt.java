@@ -1,6 +1,5 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
@@ -79,6 +78,7 @@ public final class Hunt {
 
   private final GivenOptions given;
   private final ScenarioGenerator generator;
+  private final Set<String> accepted;
   private final Seed seed;
   private final Limits limits;
   private final Listener listener;
@@ -98,8 +98,26 @@ public final class Hunt {
    * @throws UserError if {@code given} is invalid
    */
   public Hunt(GivenOptions given, Seed seed, Limits limits, Listener listener) {
+    this(given, List.of(), Set.of(), seed, limits, listener);
+  }
+
+  /**
+   * Creates a hunt that steers clear of known bugs.
+   *
+   * @param excluded the values of {@code --exclude}; see {@link Exclusions}
+   * @param accepted the identifiers of findings that are counted, but not reported
+   * @throws UserError if {@code given} or {@code excluded} is invalid
+   */
+  public Hunt(
+      GivenOptions given,
+      List<String> excluded,
+      Set<String> accepted,
+      Seed seed,
+      Limits limits,
+      Listener listener) {
     this.given = given;
-    this.generator = ScenarioGenerator.of(given);
+    this.generator = ScenarioGenerator.of(given, excluded);
+    this.accepted = accepted;
     this.seed = seed;
     this.limits = limits;
     this.listener = listener;
@@ -228,19 +246,22 @@ public final class Hunt {
       RunRequest request = preparation.request();
       if (!request.simulatesPrograms()) {
         return make(number, options, () -> SimulatedRun.of(request, end), false)
-            .map(run -> run.of(request));
+            .map(run -> classify(run, request));
       }
       KeptRun kept = how == null ? null : new KeptRun(request);
       Optional<HuntedRun> made =
           make(
               number,
               options,
-              () -> kept == null ? SimulatedRun.of(request, end) : kept.carryOut(end),
+              () ->
+                  kept == null
+                      ? SimulatedRun.of(request, end)
+                      : kept.carryOut(end, run -> !triage(run, request).isAccepted()),
               true);
       if (made.isEmpty()) {
         return made;
       }
-      HuntedRun run = made.get().of(request);
+      HuntedRun run = classify(made.get(), request);
       if (number % REPEATED_ONE_IN == REPEATED_FIRST) {
         Optional<HuntedRun> again = makeAfresh(number, options, common);
         run = again.isPresent() ? run.comparedWith(again.get().run()) : run;
@@ -248,6 +269,19 @@ public final class Hunt {
       return Optional.of(
           kept == null ? run : run.keptIn(kept.directory(), compare(run, request, common, kept)));
     }
+  }
+
+  private HuntedRun classify(HuntedRun run, RunRequest request) {
+    List<String> variants =
+        generator
+            .space()
+            .variants()
+            .in(run.drawn(), request.scenario().cluster().options().arguments());
+    return run.with(Exercised.by(request, variants), triage(run.run(), request));
+  }
+
+  private Triage triage(SimulatedRun run, RunRequest request) {
+    return Triage.of(request.scenario(), run.results(), accepted);
   }
 
   /** Executes one simulated run; the result is empty if the run was abandoned. */
@@ -276,9 +310,7 @@ public final class Hunt {
       HuntedRun run, RunRequest request, GivenOptions common, KeptRun kept)
       throws IOException, EnvironmentException {
     Optional<String> beside = Objects.requireNonNull(keeping).beside();
-    if (beside.isEmpty()
-        || !(run.run().verdict() instanceof Verdict.Invalid)
-        || !compared.add(run.kind())) {
+    if (beside.isEmpty() || !run.hasOpenViolation() || !compared.add(run.kind())) {
       return Optional.empty();
     }
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run.drawn());
@@ -288,7 +320,8 @@ public final class Hunt {
       return Optional.empty();
     }
     String remark = "not a regression: " + beside.get() + " has the same violation with this seed";
-    if (!sameSeed.get().kind().equals(run.kind())) {
+    if (!FindingKind.allIn(sameSeed.get().run().results())
+        .contains(FindingKind.parse(run.kind()))) {
       GivenOptions hunted = common.overlaidWith(GivenOptions.ofOptions(run.drawn()));
       NearbyRuns nearby = new NearbyRuns(request.scenario(), request.plan());
       remark =
@@ -325,7 +358,7 @@ public final class Hunt {
     if (!found) {
       listener.ended(run);
     }
-    if (limits.untilFound() && run.run().verdict() instanceof Verdict.Invalid) {
+    if (limits.untilFound() && run.hasOpenViolation()) {
       found = true;
       stop();
     }

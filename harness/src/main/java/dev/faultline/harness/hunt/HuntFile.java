@@ -1,7 +1,10 @@
 package dev.faultline.harness.hunt;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
@@ -28,6 +31,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  * @param seed the seed from which its runs are derived
  * @param scenario the scenario file common to all runs, if any
  * @param options the options common to all runs
+ * @param excluded the workloads, operations and faults that the hunt does not choose
  * @param part the shard of the runs that is executed here
  * @param record the results so far
  * @param leads the corpus of runs from which later runs may branch
@@ -36,6 +40,7 @@ public record HuntFile(
     Seed seed,
     Optional<Path> scenario,
     SequencedMap<ScenarioKey<?>, String> options,
+    List<String> excluded,
     Shard part,
     HuntRecord record,
     Corpus leads) {
@@ -49,6 +54,10 @@ public record HuntFile(
       String seed,
       String scenario,
       @JsonDeserialize(as = LinkedHashMap.class) SequencedMap<ScenarioKey<?>, String> options,
+      @JsonProperty(isRequired = OptBoolean.FALSE)
+          @JsonSetter(nulls = Nulls.AS_EMPTY)
+          @JsonInclude(JsonInclude.Include.NON_EMPTY)
+          List<String> excluded,
       @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String shard,
       @JsonUnwrapped HuntRecord record,
       @JsonUnwrapped Corpus leads) {}
@@ -66,6 +75,7 @@ public record HuntFile(
           Seed.parse(hunt.seed),
           hunt.scenario.isEmpty() ? Optional.empty() : Optional.of(Path.of(hunt.scenario)),
           hunt.options,
+          hunt.excluded,
           hunt.shard == null ? Shard.WHOLE : Shard.parse(hunt.shard),
           hunt.record,
           hunt.leads);
@@ -85,7 +95,9 @@ public record HuntFile(
   public static HuntFile merge(Map<Path, HuntFile> parts) {
     List<HuntFile> inOrder =
         Shard.inOrder(
-            parts, HuntFile::part, part -> List.of(part.seed, part.scenario, part.options));
+            parts,
+            HuntFile::part,
+            part -> List.of(part.seed, part.scenario, part.options, part.excluded));
     HuntFile first = inOrder.getFirst();
     HuntRecord whole = new HuntRecord();
     HuntFile furthest = first;
@@ -94,7 +106,13 @@ public record HuntFile(
       furthest = next.record.totals().last() > furthest.record.totals().last() ? next : furthest;
     }
     return new HuntFile(
-        first.seed, first.scenario, first.options, Shard.WHOLE, whole, furthest.leads);
+        first.seed,
+        first.scenario,
+        first.options,
+        first.excluded,
+        Shard.WHOLE,
+        whole,
+        furthest.leads);
   }
 
   /**
@@ -104,7 +122,9 @@ public record HuntFile(
   public void follow(Path directory) {
     try {
       HuntFile last = read(directory);
-      if (last.scenario.equals(scenario) && unseeded(last.options).equals(unseeded(options))) {
+      if (last.scenario.equals(scenario)
+          && last.excluded.equals(excluded)
+          && unseeded(last.options).equals(unseeded(options))) {
         record.follows(last.record);
       }
     } catch (UserError | IOException unused) {
@@ -128,6 +148,7 @@ public record HuntFile(
             seed.toString(),
             scenario.map(Path::toString).orElse(""),
             options,
+            excluded,
             part.whole() ? null : part.toString(),
             record,
             leads));

@@ -1,5 +1,6 @@
 package dev.faultline.harness.hunt;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
@@ -13,7 +14,9 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.annotation.JsonDeserialize;
 
@@ -32,6 +35,7 @@ import tools.jackson.databind.annotation.JsonDeserialize;
  *     was not compared
  * @param others the earliest of the other runs, kept because different bugs can have the same
  *     symptom
+ * @param ids the identifiers under which it can be accepted, each with its workload
  */
 public record HuntFinding(
     String kind,
@@ -44,7 +48,11 @@ public record HuntFinding(
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String kept,
     @JsonProperty(isRequired = OptBoolean.FALSE) @Nullable String beside,
     @JsonProperty(isRequired = OptBoolean.FALSE) @JsonSetter(nulls = Nulls.AS_EMPTY)
-        List<OtherRun> others) {
+        List<OtherRun> others,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        Map<String, String> ids) {
 
   private static final int MAX_OTHERS = 50;
 
@@ -57,13 +65,14 @@ public record HuntFinding(
       SequencedMap<ScenarioKey<?>, String> options,
       long events,
       long runs) {
-    this(kind, broken, summary, number, options, events, runs, null, null, List.of());
+    this(kind, broken, summary, number, options, events, runs, null, null, List.of(), Map.of());
   }
 
   public HuntFinding {
     kind = FindingKind.parse(kind).toString(); // Earlier versions stored a sentence here.
     options = Collections.unmodifiableSequencedMap(new LinkedHashMap<>(options));
     others = List.copyOf(others);
+    ids = Collections.unmodifiableMap(new TreeMap<>(ids));
   }
 
   static HuntFinding of(HuntedRun run) {
@@ -77,7 +86,11 @@ public record HuntFinding(
         1,
         run.kept().map(Path::toString).orElse(null),
         run.beside().orElse(null),
-        List.of());
+        List.of(),
+        run.triage()
+            .open()
+            .map(open -> Map.of(open.shortName(), open.workload()))
+            .orElse(Map.of()));
   }
 
   /** Merges this finding with another of the same kind. */
@@ -89,6 +102,8 @@ public record HuntFinding(
     all.addAll(other.others);
     all.add(new OtherRun(longer.number, longer.summary, longer.options));
     all.sort(Comparator.comparingLong(OtherRun::number));
+    Map<String, String> allIds = new TreeMap<>(ids);
+    allIds.putAll(other.ids);
     return new HuntFinding(
         kind,
         broken,
@@ -99,6 +114,7 @@ public record HuntFinding(
         runs + other.runs,
         shortest.kept,
         beside == null ? other.beside : beside,
-        all.subList(0, Math.min(all.size(), MAX_OTHERS)));
+        all.subList(0, Math.min(all.size(), MAX_OTHERS)),
+        allIds);
   }
 }

@@ -33,7 +33,7 @@ public final class HuntRecord {
    * @param runs the number of runs executed, including repeated ones
    * @param operations the number of client operations
    * @param simulatedMillis the total simulated time
-   * @param broken the number of runs with a violation
+   * @param broken the number of runs with a violation that is not accepted
    * @param undecided the number of runs with an unknown verdict
    */
   public record Totals(
@@ -53,7 +53,7 @@ public final class HuntRecord {
           1,
           run.run().history().size() / 2,
           run.run().virtualNanos() / 1_000_000,
-          verdict instanceof Verdict.Invalid ? 1 : 0,
+          run.hasOpenViolation() ? 1 : 0,
           verdict instanceof Verdict.Unknown ? 1 : 0);
     }
 
@@ -83,6 +83,10 @@ public final class HuntRecord {
   @JsonProperty(value = "exercised", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable Exercised counted;
+
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private Map<String, Long> accepted = new TreeMap<>();
 
   /** Creates an empty record. */
   public HuntRecord() {
@@ -127,6 +131,10 @@ public final class HuntRecord {
       }
       return false;
     }
+    run.triage().accepted().forEach(id -> accepted.merge(id, 1L, Long::sum));
+    if (run.triage().isAccepted()) {
+      return false;
+    }
     HuntFinding finding = HuntFinding.of(run);
     HuntFinding before = findings.get(finding.kind());
     HuntFinding both = before == null ? finding : before.and(finding);
@@ -148,6 +156,7 @@ public final class HuntRecord {
     totals = totals.and(other.totals);
     counted = other.counted == null ? counted : exercised().and(other.counted);
     figures.add(other.figures);
+    other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
     other.moments.forEach((moment, runs) -> moments.merge(moment, runs, Long::sum));
     other.nearest.forEach((what, own) -> nearest.merge(what, own, Nearness::nearer));
     other.findings.forEach((kind, finding) -> findings.merge(kind, finding, HuntFinding::and));
@@ -182,6 +191,11 @@ public final class HuntRecord {
   /** Returns the workloads and faults that were tried. Runs of older releases are not counted. */
   public Exercised exercised() {
     return counted == null ? Exercised.NOTHING : counted;
+  }
+
+  /** Returns the number of runs that had each accepted finding, by its identifier. */
+  public Map<String, Long> acceptedRuns() {
+    return Collections.unmodifiableMap(accepted);
   }
 
   /** Returns the performance metrics of the runs. */

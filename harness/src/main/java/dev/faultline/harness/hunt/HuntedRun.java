@@ -6,11 +6,11 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.campaign.CampaignFinding.Identity;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,6 +29,7 @@ import java.util.TreeMap;
  * @param beside a sentence on the outcome of the baseline version with the same seed; empty if it
  *     was not compared
  * @param exercised its workload and faults
+ * @param triage which of its violations are accepted
  */
 public record HuntedRun(
     long number,
@@ -36,19 +37,25 @@ public record HuntedRun(
     SimulatedRun run,
     Optional<Path> kept,
     Optional<String> beside,
-    Exercised exercised) {
+    Exercised exercised,
+    Triage triage) {
 
   /** Creates a run that was not stored. */
   public HuntedRun(long number, SequencedMap<ScenarioKey<?>, String> drawn, SimulatedRun run) {
-    this(number, drawn, run, Optional.empty(), Optional.empty(), Exercised.NOTHING);
+    this(number, drawn, run, Optional.empty(), Optional.empty(), Exercised.NOTHING, Triage.NONE);
   }
 
   HuntedRun keptIn(Optional<Path> directory, Optional<String> otherRelease) {
-    return new HuntedRun(number, drawn, run, directory, otherRelease, exercised);
+    return new HuntedRun(number, drawn, run, directory, otherRelease, exercised, triage);
   }
 
-  HuntedRun of(RunRequest request) {
-    return new HuntedRun(number, drawn, run, kept, beside, Exercised.by(request));
+  HuntedRun with(Exercised tried, Triage violations) {
+    return new HuntedRun(number, drawn, run, kept, beside, tried, violations);
+  }
+
+  /** Returns whether this run has a violation that the user has not accepted. */
+  boolean hasOpenViolation() {
+    return run.verdict() instanceof Verdict.Invalid && !triage.isAccepted();
   }
 
   /**
@@ -133,7 +140,8 @@ public record HuntedRun(
             run.figures()),
         kept,
         beside,
-        exercised);
+        exercised,
+        triage);
   }
 
   /**
@@ -146,7 +154,12 @@ public record HuntedRun(
 
   /** Returns the run's finding, in one sentence. */
   public String summary() {
-    return worst().summary();
+    CheckResult result = worst();
+    // A summary describes the checker's first violation, which may be an accepted one.
+    return openKind()
+        .filter(kind -> !kind.equals(FindingKind.of(result)))
+        .map(FindingKind::title)
+        .orElse(result.summary());
   }
 
   /** Returns the name of the checker that reported the finding. */
@@ -159,12 +172,18 @@ public record HuntedRun(
    * types of writes. Two runs with the same kind most likely show the same bug.
    */
   public String kind() {
-    return FindingKind.of(worst()).toString();
+    return openKind().orElseGet(() -> FindingKind.of(worst())).toString();
+  }
+
+  private Optional<FindingKind> openKind() {
+    return triage.open().map(Identity::kind);
   }
 
   private CheckResult worst() {
     return run.results().stream()
         .filter(result -> result.verdict().getClass() == run.verdict().getClass())
+        .filter(
+            result -> openKind().stream().allMatch(FindingKind.allIn(List.of(result))::contains))
         .findFirst()
         .orElseGet(() ->
             run.results().stream()

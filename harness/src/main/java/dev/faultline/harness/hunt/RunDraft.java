@@ -61,6 +61,11 @@ final class RunDraft {
     }
   }
 
+  /** Sets an option, even if it is pinned. */
+  void replace(ScenarioKey<?> key, String value) {
+    options.put(key, value);
+  }
+
   /** Sets an option to one of {@code values}. Repeating a value makes it more likely. */
   void choose(ScenarioKey<?> key, RandomGenerator random, String... values) {
     set(key, one(List.of(values), random));

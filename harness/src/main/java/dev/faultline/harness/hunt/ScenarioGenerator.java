@@ -52,9 +52,12 @@ public final class ScenarioGenerator {
   private final SearchSpace space;
   private final List<Strategy> strategies;
 
-  private ScenarioGenerator(SearchSpace space) {
-    this.space = space;
-    this.strategies = strategies(space);
+  private ScenarioGenerator(SearchSpace space, Exclusions exclusions) {
+    this.space = exclusions.applyTo(space);
+    this.strategies = new ArrayList<>(strategies(this.space));
+    if (!exclusions.names().isEmpty()) {
+      strategies.add(exclusions);
+    }
   }
 
   /** Returns the strategies in the order in which they apply. Later ones override earlier ones. */
@@ -83,7 +86,12 @@ public final class ScenarioGenerator {
 
   /** Creates a generator for runs that have the options {@code asked} in common. */
   public static ScenarioGenerator of(GivenOptions asked) {
-    return new ScenarioGenerator(SearchSpace.of(asked));
+    return of(asked, List.of());
+  }
+
+  /** Like {@link #of(GivenOptions)}, but never chooses the {@linkplain Exclusions excluded} names. */
+  static ScenarioGenerator of(GivenOptions asked, List<String> excluded) {
+    return new ScenarioGenerator(SearchSpace.of(asked), new Exclusions(excluded));
   }
 
   /**
@@ -91,7 +99,7 @@ public final class ScenarioGenerator {
    * systems get the same runs.
    */
   public ScenarioGenerator inCommonWith(ScenarioGenerator other) {
-    return new ScenarioGenerator(space.inCommonWith(other.space));
+    return new ScenarioGenerator(space.inCommonWith(other.space), new Exclusions(List.of()));
   }
 
   /** Returns whether a hunt chooses the value of {@code key} for each run, unless it is given. */

@@ -7,14 +7,16 @@ import dev.faultline.harness.interpreter.InterpreterSettings;
 import dev.faultline.harness.interpreter.InterpreterSettings.ClientSource;
 import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Step;
-import dev.faultline.workloads.generator.WithoutClusterWide;
+import dev.faultline.workloads.generator.WithoutOperations;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -127,22 +129,19 @@ final class ClientLoad {
    * {@link #end}, or exceptionally on an internal error.
    */
   CompletionStage<?> begin() {
-    underway =
-        interpreter
-            .run(
-                permitted(
-                        request
-                            .workload()
-                            .mainPhase(nodes, request.scenario().load().concurrency()))
-                    .stagger(request.scenario().load().rate()))
-            .thenAccept(this::note);
+    LoadSettings load = request.scenario().load();
+    Generator operations = permitted(request.workload().mainPhase(nodes, load.concurrency()));
+    if (!load.skipped().isEmpty()) {
+      operations = new WithoutOperations(operations, each -> load.skipped().contains(each.f()));
+    }
+    underway = interpreter.run(operations.stagger(load.rate())).thenAccept(this::note);
     return underway;
   }
 
   /** On an existing cluster, operations such as compaction would affect other applications. */
   private Generator permitted(Generator operations) {
     return request.scenario().cluster().kind() == ClusterKind.EXISTING
-        ? new WithoutClusterWide(operations)
+        ? new WithoutOperations(operations, Operation::isClusterWide)
         : operations;
   }
 

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,7 +41,7 @@ public final class KeptRun {
 
   /**
    * Returns the directory with the run's files; empty if they were deleted because the run was
-   * valid or abandoned.
+   * valid, of no interest, or abandoned.
    */
   public Optional<Path> directory() {
     return Files.exists(directory.path()) ? Optional.of(directory.path()) : Optional.empty();
@@ -50,14 +51,18 @@ public final class KeptRun {
    * Executes the run.
    *
    * @param end abandons the run when it completes
+   * @param isOfInterest whether a run that is not valid is stored
    * @return the finished run; empty if it was abandoned
    * @throws EnvironmentException if the cluster does not start; its logs are kept
    */
-  public Optional<SimulatedRun> carryOut(CompletableFuture<?> end)
+  public Optional<SimulatedRun> carryOut(
+      CompletableFuture<?> end, Predicate<SimulatedRun> isOfInterest)
       throws EnvironmentException, IOException {
     Optional<SimulatedRun.Seen> seen =
         SimulatedRun.of(request, new SimulatedEnvironment(request, directory.logs(), end), end);
-    if (seen.isEmpty() || seen.get().run().verdict() instanceof Verdict.Valid) {
+    if (seen.isEmpty()
+        || seen.get().run().verdict() instanceof Verdict.Valid
+        || !isOfInterest.test(seen.get().run())) {
       FileTree.delete(directory.path());
     } else {
       write(seen.get().run().history());

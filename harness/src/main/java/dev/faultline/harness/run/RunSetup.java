@@ -23,6 +23,7 @@ import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.FaultCommands;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
@@ -130,6 +131,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
       plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links), remarks);
     }
     Workload workload = workload(chosen.workload(), system);
+    checkSkippedOperations(workload, scenario.load().skipped());
     refuseUnsteadyClocks(workload, plan.needs(scenario.cluster().nodes()));
     scenario.load().commands().ifPresent(folder -> checkCommands(folder, cluster));
     ChaosSource.check(scenario);
@@ -325,6 +327,17 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
           "the workload '"
               + workload.name()
               + "' relies on leases, which assume accurate clock rates, so clock:rate would make a correct system fail. Use clock:offset or clock:jump instead");
+    }
+  }
+
+  private static void checkSkippedOperations(Workload workload, List<String> skipped) {
+    for (String name : skipped) {
+      if (!workload.functions().contains(name)) {
+        throw new UserError(
+            "skip-operations",
+            "the workload '%s' has no operation '%s'%s"
+                .formatted(workload.name(), name, NearestName.choice(name, workload.functions())));
+      }
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Optional;
  * The client load of a run: the number of clients, their request rate, the duration, and the
  * request timeout.
  *
+ * @param skipped the types of operation, by their name in the history, that clients do not send
  * @param commands the directory of test commands that replace the clients, if any
  */
 public record LoadSettings(
@@ -18,6 +19,7 @@ public record LoadSettings(
     double rate,
     Duration duration,
     Duration timeout,
+    List<String> skipped,
     Optional<Path> commands) {
 
   private static final int MAX_PROCESSES = 1_000;
@@ -55,6 +57,16 @@ public record LoadSettings(
   public static final ScenarioKey<Duration> TIMEOUT =
       ScenarioKey.time("timeout", "1s", "Timeout for each client request.");
 
+  public static final ScenarioKey<List<String>> SKIP_OPERATIONS =
+      new ScenarioKey<>(
+          "skip-operations",
+          "NAMES",
+          "",
+          "Comma-separated operations of the workload, such as txn, that clients do not send. The final reads are not affected.",
+          (given, unused) -> given.elements().toList(),
+          names ->
+              names.isEmpty() ? "" : names.stream().map(ScenarioKey::quoted).toList().toString());
+
   public static final ScenarioKey<Optional<Path>> COMMANDS =
       new ScenarioKey<>(
           "commands",
@@ -65,7 +77,7 @@ public record LoadSettings(
           folder -> folder.map(path -> ScenarioKey.quoted(path.toString())).orElse(""));
 
   static final List<ScenarioKey<?>> KEYS =
-      List.of(CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, COMMANDS);
+      List.of(CONCURRENCY, CLIENTS, RATE, DURATION, TIMEOUT, SKIP_OPERATIONS, COMMANDS);
 
   private static int processes(String text, int nodes) {
     boolean perNode = text.endsWith("n");

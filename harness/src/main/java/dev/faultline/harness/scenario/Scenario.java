@@ -349,6 +349,7 @@ public record Scenario(
         get(LoadSettings.RATE),
         get(LoadSettings.DURATION),
         get(LoadSettings.TIMEOUT),
+        get(LoadSettings.SKIP_OPERATIONS),
         get(LoadSettings.COMMANDS));
   }
 

@@ -174,17 +174,18 @@ final class CommandLinePage {
             case "verdict" -> "`VALID`, `INVALID` or `UNKNOWN`, matching the exit code.";
             case "seed" -> "The seed of the hunt.";
             case "runs" -> "The number of runs, including those before `--resume`.";
-            case "invalidRuns" -> "The number of runs with a violation.";
+            case "invalidRuns" -> "The number of runs with a violation that is not accepted.";
             case "unknownRuns" -> "The number of inconclusive runs.";
             case "operations" -> "The number of client operations in all runs.";
             case "huntedMillis" -> "The real time spent, in milliseconds.";
             case "simulatedMillis" -> "The simulated time of all runs, in milliseconds.";
             case "exercised" ->
-                "The objects `workloads`, `faults` and `simulatorFaults` (the optional ones), each with the number of runs by name.";
+                "The objects `workloads`, `faults`, `simulatorFaults` (the optional ones), `faultVariants` and `variants` (the system's), each with the number of runs by name. The last two are absent if they are empty.";
+            case "accepted" -> "The number of runs with each accepted finding, by its identifier.";
             case "coverage" ->
                 "The numbers of coverage points `reached` and in `total`, and the names of those `notReached`.";
             case "findings" ->
-                "One object for each kind of finding, violations first, with `verdict`, `kind`, `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths.";
+                "One object for each kind of finding, violations first, with `verdict`, `kind`, its identifiers (`ids`), `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths.";
             default -> throw new AssertionError("describe the member " + member.getName());
           });
     }

@@ -69,7 +69,7 @@ class HuntCommandTest {
 
     Ran other = hunt(new String[] {"--resume"}, "--nodes", "3");
     assertThat(other.status()).isEqualTo(254);
-    assertThat(other.err()).contains("remove -f, --shard and the scenario options");
+    assertThat(other.err()).contains("-f, --shard and the scenario options");
   }
 
   @Test

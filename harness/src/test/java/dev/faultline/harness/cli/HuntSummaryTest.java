@@ -4,7 +4,12 @@ import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.results.FindingKind;
+import dev.faultline.results.campaign.CampaignFinding.Identity;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,6 +71,42 @@ class HuntSummaryTest {
     Ran shrunk = shrink("--json");
     assertThat(shrunk.status()).isEqualTo(1);
     assertThat(json(shrunk).get("verdict").asString()).isEqualTo("INVALID");
+  }
+
+  @Test
+  void anAcceptedFindingIsCountedButDoesNotFailTheHunt() throws IOException {
+    String options = BUGGY.replace("--runs=20", "--runs=2 --json");
+    JsonNode first = json(hunt(options)).get("findings").get(0);
+    String[] kind = first.get("kind").asString().split(": ", 2);
+    String id =
+        new Identity("raft with follower-local-read", "register", new FindingKind(kind[0], kind[1]))
+            .shortName();
+    assertThat(first.get("ids").get(0).asString()).as("as in a campaign").isEqualTo(id);
+
+    Path accepted = directory.resolve("known.yaml");
+    assertThat(hunt(options + " --accepted=" + accepted).status()).isEqualTo(254);
+    Files.writeString(accepted, "");
+    Ran ran;
+    do { // One bug can show as several kinds, each of which is reported until it is accepted.
+      ran = hunt(options + " --accepted=" + accepted);
+      for (JsonNode finding : json(ran).get("findings")) {
+        String open = finding.get("ids").get(0).asString();
+        assertThat(Files.readString(accepted)).doesNotContain(open);
+        Files.writeString(accepted, open + ": known\n", StandardOpenOption.APPEND);
+      }
+    } while (ran.status() == 1);
+    assertThat(ran.status()).isZero();
+    assertThat(json(ran).get("runs").asInt()).isEqualTo(2);
+    assertThat(json(ran).get("accepted").get(id).asInt()).isPositive();
+    assertThat(hunt("--resume --runs=2").out())
+        .containsIgnoringWhitespaces("accepted findings (runs): ", id, "no new violation found");
+  }
+
+  @Test
+  void exclusionsSurviveResume() {
+    hunt(SHORT + " --runs=1 --exclude=register,append");
+    JsonNode tried = json(hunt("--resume --runs=6 --json")).get("exercised");
+    assertThat(tried.get("workloads").propertyNames()).doesNotContain("register", "append");
   }
 
   @Test

@@ -45,6 +45,7 @@ class HuntFileTest {
         new Seed(7),
         Optional.of(Path.of("some.yaml")),
         options,
+        List.of("requests:txn"),
         new Shard(2, 3),
         new HuntRecord(
             new HuntRecord.Totals(90_000, 40, 41, 90_000, 3_600_000, 2, 1),
@@ -89,6 +90,7 @@ class HuntFileTest {
         hunt.seed(),
         hunt.scenario(),
         hunt.options(),
+        hunt.excluded(),
         part,
         new HuntRecord(
             new HuntRecord.Totals(seconds * 1_000, last, 10, 100, 3_600_000, 1, 0),
@@ -132,7 +134,8 @@ class HuntFileTest {
                 2,
                 null,
                 null,
-                List.of(new OtherRun(1034, "logs: 1034", new LinkedHashMap<>()))));
+                List.of(new OtherRun(1034, "logs: 1034", new LinkedHashMap<>())),
+                Map.of()));
   }
 
   @Test
@@ -164,6 +167,7 @@ class HuntFileTest {
             new Seed(99),
             other.scenario(),
             other.options(),
+            other.excluded(),
             other.part(),
             other.record(),
             other.leads());
@@ -216,7 +220,13 @@ class HuntFileTest {
     options.put(Scenario.SEED, "99");
     HuntFile next =
         new HuntFile(
-            new Seed(99), hunt().scenario(), options, Shard.WHOLE, new HuntRecord(), new Corpus());
+            new Seed(99),
+            hunt().scenario(),
+            options,
+            hunt().excluded(),
+            Shard.WHOLE,
+            new HuntRecord(),
+            new Corpus());
     next.follow(directory);
     return next;
   }

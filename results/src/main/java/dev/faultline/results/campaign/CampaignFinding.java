@@ -104,7 +104,7 @@ public record CampaignFinding(
     }
 
     /** Returns the short name, followed by those that earlier releases used. */
-    List<String> names() {
+    public List<String> names() {
       return Stream.concat(Stream.of(kind.violation()), kind.earlierViolations().stream())
           .map(this::shortName)
           .toList();

@@ -3,29 +3,30 @@ package dev.faultline.workloads.generator;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import java.util.function.Predicate;
 
 /**
- * Omits the {@linkplain Operation#isClusterWide cluster-wide} operations of a generator. They never
- * reach a client or the history. The inner generator sees each of them fail at once, so it does not
- * wait for a result.
+ * Omits some operations of a generator. They never reach a client or the history. The inner
+ * generator sees each of them fail at once, so it does not wait for a result.
  */
-public record WithoutClusterWide(Generator inner) implements Wrapper {
+public record WithoutOperations(Generator inner, Predicate<Operation> isOmitted)
+    implements Wrapper {
 
   private static final Outcome SKIPPED =
-      new Outcome.Fail(new OperationError("skipped", "it would affect the whole cluster", true));
+      new Outcome.Fail(new OperationError("skipped", "this run omits such operations", true));
 
   /** A generator that produces nothing else must not keep the caller in an endless loop. */
   private static final long PAUSE_NANOS = 1_000_000;
 
   @Override
   public Generator around(Generator next) {
-    return new WithoutClusterWide(next);
+    return new WithoutOperations(next, isOmitted);
   }
 
   @Override
   public Step emit(Context context, Invocation invocation, Generator rest) {
     Operation operation = invocation.operation();
-    if (!operation.isClusterWide()) {
+    if (!isOmitted.test(operation)) {
       return new Step.Emit(invocation, around(rest));
     }
     long now = context.nowNanos();

@@ -1,0 +1,96 @@
+package dev.faultline.harness.hunt;
+
+import com.google.common.collect.Maps;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.nemeses.NearestName;
+import dev.faultline.workloads.Workload;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What a hunt must not choose, usually because it triggers a known bug. A name is that of a
+ * workload, a fault or a maintenance operation, or has the form {@code WORKLOAD:OPERATION}.
+ *
+ * <p>As a strategy, it replaces an excluded workload, and skips the excluded operations.
+ */
+record Exclusions(List<String> names) implements Strategy {
+
+  private static final String OPTION = "--exclude";
+
+  /**
+   * Returns {@code space} without the excluded workloads and faults.
+   *
+   * @throws UserError if a name is unknown, or nothing is left
+   */
+  SearchSpace applyTo(SearchSpace space) {
+    if (names.isEmpty()) {
+      return space;
+    }
+    names.forEach(name -> validate(name, space));
+    Map<String, Set<String>> workloads = Maps.filterKeys(space.workloads(), this::permits);
+    Map<String, String> faults = Maps.filterKeys(space.faults(), this::permits);
+    if (workloads.isEmpty()) {
+      throw new UserError(OPTION, "no workload is left for the hunt; exclude fewer");
+    }
+    if (faults.isEmpty() && !space.faults().isEmpty()) {
+      throw new UserError(OPTION, "no fault is left for the hunt; use --faults none instead");
+    }
+    return new SearchSpace(
+        space.given(),
+        faults,
+        space.diskFaults().stream().filter(fault -> permits(fault) && permits("disk")).toList(),
+        space.tunings(),
+        space.arguments(),
+        space.variants(),
+        space.maintenance().stream().filter(this::permits).toList(),
+        space.isLinuxProgram(),
+        space.changesMembers() && permits(SearchSpace.MEMBER),
+        workloads);
+  }
+
+  private boolean permits(String name) {
+    return !names.contains(name);
+  }
+
+  private static void validate(String name, SearchSpace space) {
+    List<String> known = new ArrayList<>(space.workloads().keySet());
+    String workload = name.split(":", 2)[0];
+    if (name.contains(":") && known.contains(workload)) {
+      Scenario scenario = Scenario.resolve(space.given().with(Workloads.WORKLOAD, workload));
+      known.clear();
+      RunSetup.askWorkload(scenario, Workload::functions)
+          .forEach(operation -> known.add(workload + ":" + operation));
+    } else {
+      known.addAll(space.faults().keySet());
+      known.addAll(space.diskFaults());
+      known.addAll(space.maintenance());
+      known.addAll(List.of("disk", SearchSpace.MEMBER));
+    }
+    if (!known.contains(name)) {
+      throw new UserError(
+          OPTION, "this hunt would not choose '" + name + "'" + NearestName.choice(name, known));
+    }
+  }
+
+  @Override
+  public void apply(RunDraft run) {
+    Set<String> usable = run.space().workloads().keySet();
+    if (!usable.contains(run.get(Workloads.WORKLOAD).orElse(""))) {
+      run.replace(Workloads.WORKLOAD, RunDraft.one(List.copyOf(usable), run.random("exclusions")));
+    }
+    String prefix = run.get(Workloads.WORKLOAD).orElseThrow() + ":";
+    run.set(
+        LoadSettings.SKIP_OPERATIONS,
+        names.stream()
+            .filter(name -> name.startsWith(prefix))
+            .map(name -> name.substring(prefix.length()))
+            .collect(Collectors.joining(",")));
+  }
+}
