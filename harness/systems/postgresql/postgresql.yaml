@@ -15,3 +15,15 @@ jdbc:
   write: insert into kv values (:key, :value) on conflict (k) do update set v = excluded.v
   cas: update kv set v = :value where k = :key and v = :expected
   append: insert into kv values (:key, :value) on conflict (k) do update set v = kv.v || ' ' || excluded.v
+
+variants:  # hunts choose one value of each
+  --wal-compression: [default, pglz]
+  --wal-level: [default, logical]
+  --commit-delay: [default, 1000]  # microseconds that a commit waits for others, to share their sync
+  --max-pred-locks-per-page: [default, 0]  # 0 turns predicate locks on rows into locks on pages
+  --autovacuum-naptime: [default, 1]
+maintenance:
+  checkpoint: {sql: checkpoint}
+  vacuum: {sql: vacuum freeze kv}
+  rewrite-table: {sql: vacuum full kv}
+  reindex: {sql: reindex table kv}

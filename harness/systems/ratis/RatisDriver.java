@@ -1,3 +1,5 @@
+import dev.faultline.harness.system.FaultedNode;
+import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.StoreDriver;
 import java.io.IOException;
@@ -71,6 +73,38 @@ public class RatisDriver implements StoreDriver {
         .findFirst().get();
     AtomicBoolean repeats = new AtomicBoolean();
     return new Group(client(group, first.getId(), timeout, repeats), repeats);
+  }
+
+  @Override
+  public List<Maintenance> faults() {
+    return List.of(
+        new Administration("transfer-leadership", "Make one server the leader"),
+        new Administration("snapshot", "Make one server take a snapshot and purge its log"));
+  }
+
+  private record Administration(String name, String description) implements Maintenance {
+
+    private static final long TIMEOUT_MILLIS = 2_000;
+
+    @Override
+    public void begin(FaultedNode node) throws IOException {
+      List<RaftPeer> peers = new ArrayList<>();
+      node.addresses().clients().forEach((id, address) ->
+          peers.add(RaftPeer.newBuilder().setId(id).setAddress(NodeAddresses.text(address)).build()));
+      RaftPeerId target = RaftPeerId.valueOf(node.name());
+      try (RaftClient client = RaftClient.newBuilder()
+          .setProperties(new RaftProperties())
+          .setRaftGroup(RaftGroup.valueOf(RatisServer.GROUP, peers))
+          .setRetryPolicy(RetryPolicies.retryUpToMaximumCountWithFixedSleep(5, millis(50)))
+          .build()) {
+        RaftClientReply reply = name.equals("snapshot")
+            ? client.getSnapshotManagementApi(target).create(TIMEOUT_MILLIS)
+            : client.admin().transferLeadership(target, TIMEOUT_MILLIS);
+        if (!reply.isSuccess()) {
+          throw new RejectedException(String.valueOf(reply.getException()));
+        }
+      }
+    }
   }
 
   private record Group(RaftClient client, AtomicBoolean repeats) implements Store {

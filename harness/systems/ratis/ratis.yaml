@@ -32,3 +32,11 @@ arguments:
   - raft.server.log.segment.size.max=16KB
 peers: direct
 client: RatisDriver.java
+
+variants:  # hunts choose one value of each; the driver adds maintenance operations
+  raft.server.snapshot.auto.trigger.threshold: [default, 50]
+  raft.server.snapshot.creation.gap: [1]  # otherwise a server ignores most requests for a snapshot
+  raft.server.log.appender.buffer.element-limit: [default, 1]
+  raft.server.log.appender.snapshot.chunk.size.max: [default, 256]
+  raft.server.leaderelection.pre-vote: [default, false]
+snapshot-after: {writes: 400, arguments: [raft.server.snapshot.auto.trigger.threshold=50]}

@@ -89,7 +89,9 @@ public final class ScenarioGenerator {
     return of(asked, List.of());
   }
 
-  /** Like {@link #of(GivenOptions)}, but never chooses the {@linkplain Exclusions excluded} names. */
+  /**
+   * Like {@link #of(GivenOptions)}, but never chooses the {@linkplain Exclusions excluded} names.
+   */
   static ScenarioGenerator of(GivenOptions asked, List<String> excluded) {
     return new ScenarioGenerator(SearchSpace.of(asked), new Exclusions(excluded));
   }
@@ -172,13 +174,13 @@ public final class ScenarioGenerator {
     return drawn;
   }
 
-  /** Puts the generated arguments before those that the user gave, which replace their like. */
+  /** Appends the generated arguments to the user's, except those that the user has set. */
   private void addArguments(List<String> generated, Map<ScenarioKey<?>, String> drawn) {
     List<String> givenNames = space.arguments().stream().map(SystemVariants::name).toList();
     List<String> arguments = new ArrayList<>(generated);
     arguments.removeIf(argument -> givenNames.contains(SystemVariants.name(argument)));
     if (!arguments.isEmpty()) {
-      arguments.addAll(space.arguments());
+      arguments.addAll(0, space.arguments());
       drawn.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
     }
   }

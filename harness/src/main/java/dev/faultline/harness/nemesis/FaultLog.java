@@ -11,6 +11,9 @@ public interface FaultLog {
   /** Called just before a fault is applied, or when it is skipped. */
   void started(FaultRecord fault);
 
+  /** Called before {@link #started} if the step {@code id} is a maintenance operation. */
+  default void isMaintenance(String id) {}
+
   /**
    * Called when fault {@code id} has been fully applied: its nodes are killed, paused or
    * partitioned.

@@ -83,12 +83,12 @@ final class StepRun implements Step {
     state = State.ACTIVE;
     active = fault;
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, found);
-    runner.log.started(record);
     if (step.fault().kind() instanceof CustomFault custom
         && runner.customFaults.isMaintenance(custom)) {
       perform(custom, fault.targets().getFirst());
       return;
     }
+    runner.log.started(record);
     fault.targets().forEach(runner.found::remove);
     stop = runner.loop.after(step.duration().toNanos(), this::timeIsUp);
     runner.reconciler.add(
@@ -123,6 +123,8 @@ final class StepRun implements Step {
 
   private void perform(CustomFault operation, String node) {
     state = State.PERFORMING;
+    runner.log.isMaintenance(step.id());
+    runner.log.started(record);
     runner.log.placed(step.id());
     runner.call(
         () -> runner.customFaults.perform(operation, node),

@@ -16,10 +16,12 @@ import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.results.FaultDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -54,6 +56,7 @@ final class FaultReporter implements FaultLog {
   private final HaltedNodes halted = new HaltedNodes();
   private final Map<String, String> active = new LinkedHashMap<>();
   private final Map<String, Long> placed = new HashMap<>();
+  private final Set<String> maintenance = new HashSet<>();
   private Optional<String> failedInjection = Optional.empty();
   private Optional<String> failedRemoval = Optional.empty();
 
@@ -121,7 +124,19 @@ final class FaultReporter implements FaultLog {
     halted.started(fault);
     active.put(fault.id(), words(fault));
     record("start", describe(fault));
-    screen.accept("fault injected: " + words(fault));
+    screen.accept(
+        maintenance.contains(fault.id())
+            ? "maintenance started: " + operation(fault)
+            : "fault injected: " + words(fault));
+  }
+
+  @Override
+  public void isMaintenance(String id) {
+    maintenance.add(id);
+  }
+
+  private static String operation(FaultRecord fault) {
+    return fault.fault().kind().word() + " on " + String.join(",", fault.targets());
   }
 
   @Override
@@ -138,7 +153,10 @@ final class FaultReporter implements FaultLog {
     record(
         "stop",
         fault.equals(probed) ? value : value.with(FaultWindows.KEPT_ANSWERING, Json.of(true)));
-    screen.accept(outcome(fault));
+    screen.accept(
+        maintenance.remove(fault.id())
+            ? "maintenance ended: " + operation(fault) + reason(fault)
+            : outcome(fault));
   }
 
   @Override

@@ -37,7 +37,8 @@ class ExclusionsTest {
     assertThat(runs)
         .extracting(run -> run.get(Workloads.WORKLOAD))
         .contains("watch", "append")
-        .doesNotContain("register", null);
+        .doesNotContainNull()
+        .doesNotContain("register");
     assertThat(runs)
         .extracting(run -> run.get(FaultSettings.FAULTS))
         .noneMatch(faults -> faults.contains("kill") || faults.contains("member"));
@@ -52,7 +53,8 @@ class ExclusionsTest {
             .toList();
     assertThat(runs).extracting(run -> run.get(Workloads.WORKLOAD)).containsOnly("requests");
 
-    Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(runs.getFirst())));
+    Scenario scenario =
+        Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(runs.getFirst())));
     try (RunSetup setup = RunSetup.of(scenario)) {
       History history =
           SimulatedRun.of(setup.request(), new CompletableFuture<>()).orElseThrow().history();
@@ -63,11 +65,7 @@ class ExclusionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "regster, register",
-    "register:txn, register:read",
-    "register, no workload is left"
-  })
+  @CsvSource({"regster, register", "register:txn, register:read", "register, no workload is left"})
   void mistakesAreRejected(String name, String message) {
     assertThatThrownBy(() -> runs(GivenOptions.NONE.with(Workloads.WORKLOAD, "register"), name))
         .isInstanceOf(UserError.class)

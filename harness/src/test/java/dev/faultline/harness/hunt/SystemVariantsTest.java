@@ -82,7 +82,7 @@ class SystemVariantsTest {
     assertThat(runs(given))
         .extracting(
             run -> run.get(ClusterSettings.NODES) + " " + run.get(ClusterSettings.ARGUMENTS))
-        .containsOnly("1 null", "7 null", "1 sync=never --batch 9", "7 sync=never --batch 9");
+        .containsOnly("1 null", "7 null", "1 --batch 9 sync=never", "7 --batch 9 sync=never");
   }
 
   @Test

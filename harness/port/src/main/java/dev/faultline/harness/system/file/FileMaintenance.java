@@ -4,18 +4,25 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
+import dev.faultline.harness.system.SystemDriver;
+import dev.faultline.harness.system.driver.SqlDriver;
+import dev.faultline.harness.system.driver.SqlScript;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Reach;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Reads the maintenance operations of a system file. Each is a list of HTTP requests, or a command:
+ * Reads the maintenance operations of a system file. Each is a list of HTTP requests, a list of SQL
+ * statements, or a command:
  *
  * <pre>
  * maintenance:
@@ -29,8 +36,9 @@ final class FileMaintenance {
 
   private static final String REQUESTS = "requests";
   private static final String COMMAND = "command";
+  private static final String SQL = "sql";
   private static final String ANY_NODE = "any-node";
-  private static final List<String> KEYS = List.of("description", REQUESTS, COMMAND, ANY_NODE);
+  private static final List<String> KEYS = List.of("description", REQUESTS, SQL, COMMAND, ANY_NODE);
 
   /** An operation that runs a command, under the same restrictions as a custom fault. */
   record OfCommand(FileFault fault) implements Maintenance {
@@ -60,10 +68,32 @@ final class FileMaintenance {
     }
   }
 
+  /** An operation that executes SQL statements on one node. */
+  private record OfSql(String name, String description, SqlScript script) implements Maintenance {
+
+    /** The SQLSTATEs of a connection that broke while a statement was in progress. */
+    private static final Pattern INTERRUPTED = Pattern.compile("08(?!001|004)...|57P0[12]");
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+    @Override
+    public void begin(FaultedNode node) throws IOException, SQLException {
+      try {
+        script.send(node, TIMEOUT);
+      } catch (SQLException e) {
+        if (INTERRUPTED.matcher(String.valueOf(e.getSQLState())).matches()) {
+          throw e;
+        }
+        throw (IOException) new RejectedException(String.valueOf(e.getMessage())).initCause(e);
+      }
+    }
+  }
+
   private FileMaintenance() {}
 
   /** Parses the {@code maintenance} section of {@code system}, a file in {@code here}. */
-  static List<Maintenance> all(YamlNode.Mapping system, FileTemplates templates, Path here) {
+  static List<Maintenance> all(
+      YamlNode.Mapping system, FileTemplates templates, Path here, SystemDriver driver) {
     YamlNode.Mapping section = system.within(KEY, List.of());
     List<Maintenance> operations = new ArrayList<>();
     section
@@ -77,7 +107,7 @@ final class FileMaintenance {
                 "'%s' is not a valid name for an operation; use lowercase letters, digits and hyphens, and avoid the names of faults"
                     .formatted(name));
           }
-          operations.add(read(name, longForm(entry), templates, here));
+          operations.add(read(name, longForm(entry), templates, here, driver));
         });
     return operations;
   }
@@ -91,29 +121,35 @@ final class FileMaintenance {
   }
 
   private static Maintenance read(
-      String name, YamlNode.Mapping keys, FileTemplates templates, Path here) {
-    List<YamlNode.Text> requests = keys.list(REQUESTS);
-    if (requests.isEmpty() == keys.list(COMMAND).isEmpty()) {
+      String name, YamlNode.Mapping keys, FileTemplates templates, Path here, SystemDriver driver) {
+    List<String> actions =
+        Stream.of(REQUESTS, SQL, COMMAND).filter(key -> !keys.list(key).isEmpty()).toList();
+    if (actions.size() != 1) {
       throw keys.wrong(
-          "an operation needs either 'requests', such as 'POST /admin/backup', or a 'command'");
+          "an operation needs either 'requests', such as 'POST /admin/backup', 'sql' or a 'command'");
     }
+    String action = actions.getFirst();
+    List<String> texts = keys.list(action).stream().map(YamlNode.Text::value).toList();
     String description =
         keys.text("description")
             .map(YamlNode.Text::value)
-            .orElseGet(() ->
-                keys.list(requests.isEmpty() ? COMMAND : REQUESTS).stream()
-                    .map(YamlNode.Text::value)
-                    .collect(Collectors.joining(requests.isEmpty() ? " " : "; ")));
+            .orElse(String.join(action.equals(COMMAND) ? " " : "; ", texts));
     Optional<YamlNode.Text> anyNode = keys.text(ANY_NODE);
-    if (!requests.isEmpty()) {
+    if (action.equals(REQUESTS)) {
       return new HttpMaintenance(
           name,
           description,
-          requests.stream().map(request -> request(request, templates, here)).toList(),
+          keys.list(REQUESTS).stream().map(request -> request(request, templates, here)).toList(),
           anyNode.isPresent() && anyNode.get().choice(List.of(true, false), String::valueOf));
     }
     if (anyNode.isPresent()) {
       throw anyNode.get().wrong("'any-node' applies only to 'requests'");
+    }
+    if (action.equals(SQL)) {
+      if (!(driver instanceof SqlDriver database)) {
+        throw keys.wrong("'sql' requires a system with 'jdbc'");
+      }
+      return new OfSql(name, description, new SqlScript(database, texts));
     }
     FaultAct command = FaultAct.read(keys, COMMAND, templates, here, false);
     return new OfCommand(

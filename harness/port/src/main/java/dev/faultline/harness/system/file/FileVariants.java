@@ -44,11 +44,11 @@ final class FileVariants {
   private static Variants.Setting setting(
       String key, String where, List<YamlNode.Text> values, Set<String> options) {
     List<String> names = List.of(key.split("\\s*\\|\\s*", -1));
-    boolean isFlag = names.stream().allMatch(name -> name.matches("-[^\\s=]+"));
+    boolean isFlag = names.stream().allMatch(FileVariants::isProgramSetting);
     if (!isFlag && !key.matches("[a-z][a-z-]*")) {
       throw new UserError(
           where,
-          "'%s' is not a valid variant; name a flag such as --pre-vote, one of the file's options, or a run option such as nodes"
+          "'%s' is not a valid variant; name a flag such as --pre-vote, a property with dots, one of the file's options, or a run option such as nodes"
               .formatted(key));
     }
     if (values.isEmpty()) {
@@ -67,6 +67,11 @@ final class FileVariants {
         values.stream().map(YamlNode.Text::value).toList(),
         isFlag || options.contains(key),
         where);
+  }
+
+  /** Returns whether {@code name} is a flag, or a property such as {@code log.segment.size}. */
+  private static boolean isProgramSetting(String name) {
+    return name.matches("-[^\\s=]+|[\\w-]+(\\.[\\w-]+)+");
   }
 
   private static List<Variants.SnapshotRule> snapshotRules(
@@ -94,7 +99,7 @@ final class FileVariants {
     for (YamlNode.Text argument : rule.list("arguments")) {
       String name = argument.value().split("=", 2)[0];
       if (!argument.value().matches("[^\\s=]+=\\S+")
-          || !(name.startsWith("-") || options.contains(name))) {
+          || !(isProgramSetting(name) || options.contains(name))) {
         throw argument.wrong(
             "'%s' must have the form --FLAG=VALUE, or NAME=VALUE for one of the file's options"
                 .formatted(argument.value()));

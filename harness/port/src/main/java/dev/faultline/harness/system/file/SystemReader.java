@@ -163,7 +163,7 @@ final class SystemReader {
         members(driver),
         simulatedAs(),
         FileVariants.read(keys, options.keySet()),
-        FileMaintenance.all(keys, templates, directory),
+        FileMaintenance.all(keys, templates, directory, driver),
         FileFault.all(keys, templates, directory),
         FileSetup.all(keys, templates, directory),
         keys.where());

@@ -142,14 +142,17 @@ class FileMaintenanceTest {
   void variantsAreFlagsOptionsOrRunOptions() throws Exception {
     Variants variants =
         read("""
-        variants: {--a | --old-a: [1, default], sync: [never], nodes: [1, 3]}
+        variants: {--a | --old-a: [1, default], sync: [never], log.size: [4], nodes: [1, 3]}
         snapshot-after: {writes: 50, arguments: [--a=1, sync=never]}
         """)
             .huntVariants();
     assertThat(variants.settings())
         .extracting(each -> each.names() + " " + each.values() + " " + each.isArgument())
         .containsExactly(
-            "[--a, --old-a] [1, default] true", "[sync] [never] true", "[nodes] [1, 3] false");
+            "[--a, --old-a] [1, default] true",
+            "[sync] [never] true",
+            "[log.size] [4] true",
+            "[nodes] [1, 3] false");
     assertThat(variants.snapshotRules())
         .containsExactly(new Variants.SnapshotRule(50, List.of("--a=1", "sync=never")));
   }
@@ -164,6 +167,7 @@ class FileMaintenanceTest {
         "maintenance: {a: {requests: [vacuum]}}; is not an HTTP request",
         "maintenance: {a: {command: b, any-node: true}}; applies only to 'requests'",
         "maintenance: {a: {requests: 'POST /{pid}'}}; only in a 'command'",
+        "maintenance: {a: {sql: vacuum}}; requires a system with 'jdbc'",
         "variants: {--a: []}; has no values",
         "variants: {--a: [one two]}; must be one word",
         "variants: {--a=1: [2]}; not a valid variant",
