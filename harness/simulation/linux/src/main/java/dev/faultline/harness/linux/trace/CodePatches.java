@@ -119,10 +119,6 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
   private static final List<Signature> ALL =
       Stream.concat(RDTSC_SIGNATURES.stream(), GO_SYSCALL_SIGNATURES.stream()).toList();
 
-  /** Every signature starts with this byte or with {@link #MOV_EAX_OPCODE}. */
-  private static final byte TWO_BYTE_OPCODE = 0x0f;
-
-  private static final byte MOV_EAX_OPCODE = (byte) 0xb8;
   private static final int MAX_SIGNATURE_BYTES = 16;
 
   /** The type and name of the ELF note that holds a Go build id. */
@@ -163,9 +159,10 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
   private static void find(
       byte[] code, List<Signature> signatures, long address, List<Patch> patches) {
     Signature[] wanted = signatures.toArray(Signature[]::new);
+    boolean[] mayMatch = new boolean[1 << Short.SIZE];
+    signatures.forEach(signature -> mayMatch[twoBytes(signature.code, 0)] = true);
     for (int i = 0; i < code.length - MAX_SIGNATURE_BYTES; i++) {
-      byte first = code[i];
-      if (first == TWO_BYTE_OPCODE || first == MOV_EAX_OPCODE) {
+      if (mayMatch[twoBytes(code, i)]) {
         for (Signature signature : wanted) {
           if (Arrays.equals(
               code, i, i + signature.code.length, signature.code, 0, signature.code.length)) {
@@ -175,6 +172,10 @@ public record CodePatches(long entry, boolean isGo, List<Patch> patches) {
         }
       }
     }
+  }
+
+  private static int twoBytes(byte[] code, int at) {
+    return (code[at] & 0xff) << Byte.SIZE | (code[at + 1] & 0xff);
   }
 
   private static int indexOf(byte[] code, int from, byte[] wanted) {
