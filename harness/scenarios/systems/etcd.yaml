@@ -55,7 +55,7 @@ clock: kernel        # Go reads the time from the kernel without libc
 api: etcd-v3
 
 variants: # hunts choose one value of each; small limits make rare code paths common
-  nodes: [1, 3, 3, 3, 3, 5]
+  nodes: [1, 1, 3, 3, 3, 3, 3, 3, 3, 5]
   --snapshot-count: [default, 10, 50, 200]
   --snapshot-catchup-entries | --experimental-snapshot-catchup-entries: [5, 50]
   --compaction-batch-limit | --experimental-compaction-batch-limit: [default, 5, 20, 100]

@@ -45,7 +45,7 @@ record LaggingNode(SnapshotRule rule) implements Strategy {
     if (rule.writes() < MANY_WRITES) {
       run.set(FaultSettings.EVERY, "2s");
       run.set(FaultSettings.FOR, "2s");
-      run.set(LoadSettings.DURATION, "10s");
+      run.set(LoadSettings.DURATION, "6s");
       return;
     }
     run.set(ClusterSettings.NODES, "3");

@@ -70,9 +70,10 @@ final class Themes implements Strategy {
     run.choose(ClusterSettings.NODES, random, "3", "3", "3", "5");
     run.chooseWorkload(random, WORKLOADS);
     run.choose(LoadSettings.RATE, random, "100", "200");
-    run.choose(LoadSettings.DURATION, random, "8s", "10s");
+    run.choose(LoadSettings.DURATION, random, "6s", "6s", "8s");
+    run.choose(LoadSettings.CONCURRENCY, random, "2n", "4n", "4n");
     run.choose(ClusterSettings.ELECTION, random, "500ms", "500ms", "1s");
-    run.heartbeats = RunDraft.one(List.of(5, 10), random);
+    run.heartbeats = RunDraft.one(List.of(5, 5, 10), random);
     List<Theme> weighted = new ArrayList<>();
     THEMES.stream()
         .filter(theme -> theme.applies().test(run))
@@ -130,7 +131,7 @@ final class Themes implements Strategy {
     run.choose(FaultSettings.FAULTS, random, "kill,slow:all", "kill,partition");
     run.set(FaultSettings.EVERY, "500ms");
     run.set(FaultSettings.FOR, "200ms");
-    run.set(LoadSettings.DURATION, "6s");
+    run.set(LoadSettings.DURATION, "4s");
     run.heartbeats = 5;
   }
 
