@@ -4,11 +4,16 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.Members;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /** Answers what the faults of a run may have done to a store. Times are history indexes. */
 public final class Disruptions {
+
+  /** The built-in faults. Unlike maintenance and custom faults, they send no requests. */
+  private static final List<String> BUILT_IN =
+      List.of(
+          "partition kill pause slow lossy reset bandwidth slice disconnect clock member disk upgrade corrupt failpoint"
+              .split(" "));
 
   private final List<FaultWindow> faults;
   private final List<Phase> powerFailures;
@@ -35,23 +40,30 @@ public final class Disruptions {
   }
 
   private static boolean mayCompact(FaultWindow fault) {
-    return fault.fault().equals("maintenance")
-        || (fault.fault() + " " + fault.detail()).toLowerCase(Locale.ROOT).contains("compact");
+    return !BUILT_IN.contains(fault.fault());
+  }
+
+  private static boolean mayCrash(FaultWindow fault) {
+    return switch (fault.fault()) {
+      case "kill", "failpoint" -> true;
+      case "disk" -> fault.detail().contains("lost-writes");
+      default -> false;
+    };
   }
 
   /**
-   * Returns whether the nemesis may have compacted the store before {@code event}: by maintenance,
-   * or by a fault that has "compact" in its name or description.
+   * Returns whether the nemesis may have compacted the store before {@code event}, by a maintenance
+   * operation or a custom fault.
    */
   public boolean mayHaveCompacted(int event) {
     return firstCompaction < event;
   }
 
-  /** Returns whether {@code node} was killed or lost its power between two events. */
+  /** Returns whether {@code node} may have crashed or lost its power between two events. */
   public boolean mayHaveRestarted(@Nullable String node, int fromEvent, int toEvent) {
     return node != null
         && (faults.stream()
-                .filter(fault -> fault.fault().equals("kill") && fault.targets().contains(node))
+                .filter(fault -> mayCrash(fault) && fault.targets().contains(node))
                 .anyMatch(fault -> fault.isActiveBetween(fromEvent, toEvent))
             || powerFailures.stream()
                 .filter(phase -> phase.event() >= fromEvent && phase.event() <= toEvent)

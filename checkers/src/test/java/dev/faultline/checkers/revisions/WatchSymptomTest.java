@@ -124,7 +124,7 @@ class WatchSymptomTest {
   void previousValuesMayBeMissingOnlyAfterMaintenance() {
     String[] events = {"[3,{'a':2},{}]", "[6,{'a':4},{}]"};
     poll("'start':3,'prefix':'a'", events);
-    script.nemesis("start", json("{'id':'f1','fault':'maintenance','targets':['n2']}"));
+    script.nemesis("start", json("{'id':'f1','fault':'collect-garbage','targets':['n2']}"));
     poll("'start':3,'prefix':'a'", events);
     assertThat(kinds()).containsExactly("wrong-previous-value: ");
   }

@@ -22,7 +22,7 @@ final class WatchOptions implements Strategy {
     switch (needsSnapshot && random.nextInt(4) > 0 ? 1 : random.nextInt(8)) {
       case 0 -> run.choose(TRAFFIC, random, "standard", "deletes,frequent-compaction");
       case 1, 2, 3 -> {
-        run.choose(STYLES, random, "long-lived,future", "long-lived,shared,future");
+        run.choose(STYLES, random, "long-lived", "long-lived,future", "long-lived,shared,future");
         run.choose(TRAFFIC, random, "no-compaction", "no-compaction", "deletes,no-compaction");
       }
       case 4, 5 -> {

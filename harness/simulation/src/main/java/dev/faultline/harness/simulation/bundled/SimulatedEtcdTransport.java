@@ -141,6 +141,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
 
   static CallFailure failure(Throwable failure) {
     return switch (StageFailure.cause(failure)) {
+      case CallFailure translated -> translated;
       case EtcdException refused ->
           new CallFailure(refused.error().code().name(), refused.error().text(), true);
       case SimulatedConnection.UnreachableException gone ->
