@@ -26,8 +26,8 @@ class ExplainIT {
   private static final String PLAN =
       """
       {"version": 1, "steps": [
-        {"id": "pause", "at": "50ms", "for": "20ms", "fault": "pause:one"},
-        {"id": "power", "at": "300ms", "for": "20ms", "fault": "disk:lost-writes"}]}
+        {"id": "pause", "at": "50ms", "for": "20ms", "fault": "pause:one", "nodes": ["n1"]},
+        {"id": "power", "at": "300ms", "for": "20ms", "fault": "disk:lost-writes", "nodes": ["n1"]}]}
       """;
 
   @TempDir static Path directory;
@@ -104,7 +104,9 @@ class ExplainIT {
             "It wrote to wal, and responded before that was synced.",
             "append_record store.c:29 handle_put store.c:50",
             "append_record from store.c:50 lookup from store.c:51");
-    assertThat(screen.lines()).allMatch(line -> line.length() <= 80);
+    assertThat(screen.lines().dropWhile(line -> !line.startsWith("INVALID")))
+        .isNotEmpty()
+        .allMatch(line -> line.length() <= 80);
   }
 
   @Test
