@@ -30,10 +30,11 @@ final class Capture implements Tracer {
   /**
    * A recorded event.
    *
+   * @param order its position among all entries, which also orders those with the same time
    * @param nanos its time on the run's clock
    * @param stack the stack of the thread that caused it; empty if it is unknown
    */
-  record Entry(long nanos, NodeEvent event, List<StackFrame> stack) {}
+  record Entry(int order, long nanos, NodeEvent event, List<StackFrame> stack) {}
 
   private final long offsetNanos;
   private final long violationNanos;
@@ -79,7 +80,8 @@ final class Capture implements Tracer {
       lastNanos = event.nanos() - offsetNanos;
       bytes += BYTES_PER_EVENT;
       bytes += event instanceof TraceEvent.SegmentSent segment ? segment.data().length : 0;
-      entries.add(new Entry(lastNanos, event, needsStack(event) ? stack() : List.of()));
+      entries.add(
+          new Entry(entries.size(), lastNanos, event, needsStack(event) ? stack() : List.of()));
     }
   }
 

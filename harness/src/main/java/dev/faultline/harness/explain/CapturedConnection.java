@@ -16,6 +16,7 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
 
   /** One write to a socket. */
   static final class Segment {
+    final int order;
     final long sentNanos;
     final TraceEvent.Flow flow;
     final byte[] data;
@@ -25,6 +26,7 @@ record CapturedConnection(int number, Direction fromClient, Direction fromServer
     @Nullable Long arrivedNanos;
 
     private Segment(Capture.Entry entry, TraceEvent.SegmentSent sent) {
+      this.order = entry.order();
       this.sentNanos = entry.nanos();
       this.flow = sent.flow();
       this.data = sent.data();

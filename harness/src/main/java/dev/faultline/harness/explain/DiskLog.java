@@ -26,6 +26,7 @@ final class DiskLog {
 
   /** A change to a file, or a sync. */
   static final class Call {
+    final int order;
     final long nanos;
     final String node;
     final String name;
@@ -40,6 +41,7 @@ final class DiskLog {
     boolean hasFailed;
 
     private Call(Capture.Entry entry, String name, String file, long offset, long length) {
+      this.order = entry.order();
       this.nanos = entry.nanos();
       this.node = entry.event().node();
       this.name = name;
@@ -55,6 +57,10 @@ final class DiskLog {
 
     boolean isWrite() {
       return name.equals(WRITE);
+    }
+
+    boolean isRename() {
+      return name.equals("rename");
     }
 
     /** Returns whether this is a sync that had succeeded by the time {@code by}. */
@@ -148,13 +154,19 @@ final class DiskLog {
         .toList();
   }
 
-  /** Returns whether a sync of its file that began after {@code change} succeeded by a time. */
+  /**
+   * Returns whether a sync that began after {@code change}, and covers it, succeeded by a time. A
+   * rename is also covered by a sync of its directory.
+   */
   boolean isSyncedBy(Call change, long nanos) {
+    int slash = change.file.lastIndexOf('/');
+    String directory = slash < 0 ? "." : change.file.substring(0, slash);
     return calls.subList(calls.indexOf(change), calls.size()).stream()
         .takeWhile(call -> call.nanos <= nanos)
         .anyMatch(call ->
             call.node.equals(change.node)
-                && call.file.equals(change.file)
+                && (call.file.equals(change.file)
+                    || (change.isRename() && call.file.equals(directory)))
                 && call.hasSucceededBy(nanos));
   }
 

@@ -23,6 +23,13 @@ final class FrameText {
     return function.replaceFirst("^([\\w.~-]+/)+(?=[\\w%-]+(/v\\d+)?\\.)(?!v\\d+\\.)", "");
   }
 
+  /** Like {@link #name(String)}, but also omits the package of a Java class. */
+  private static String name(StackFrame frame) {
+    return frame.file().endsWith(".java")
+        ? frame.function().replaceFirst("^([a-z]\\w*\\.)+(?=[A-Z].*\\.)", "")
+        : name(frame.function());
+  }
+
   /** Returns the name of the source file and the line, or an empty string if they are unknown. */
   static String position(StackFrame frame) {
     return frame.line() == 0
@@ -43,7 +50,7 @@ final class FrameText {
     return stack.stream()
         .skip(first)
         .filter(frame -> !START.matcher(frame.function()).matches())
-        .map(frame -> (name(frame.function()) + "  " + position(frame)).strip())
+        .map(frame -> (name(frame) + "  " + position(frame)).strip())
         .toList();
   }
 }

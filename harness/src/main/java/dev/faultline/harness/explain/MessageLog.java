@@ -32,10 +32,11 @@ final class MessageLog {
   /**
    * A message with the details that are not stored.
    *
+   * @param order the position in the capture at which it was sent
    * @param exchange identifies a request and its response; negative if that is unknown
    * @param stack the stack of the thread that sent its last byte; empty if it is unknown
    */
-  record Item(Message message, long exchange, List<StackFrame> stack) {}
+  record Item(Message message, int order, long exchange, List<StackFrame> stack) {}
 
   private final List<Item> items = new ArrayList<>();
 
@@ -46,13 +47,15 @@ final class MessageLog {
       addInProcess(entries);
       addOperations(history);
     }
-    items.sort(Comparator.comparingLong(item -> item.message.sentNanos()));
+    items.sort(
+        Comparator.<Item>comparingLong(item -> item.message.sentNanos())
+            .thenComparingInt(Item::order));
     Integer[] operations = new OperationLinker(items, history).link();
     for (int id = 0; id < items.size(); id++) {
       Item item = items.get(id);
       Integer known = item.message.operation();
       Message numbered = item.message.with(id, known == null ? operations[id] : known);
-      items.set(id, new Item(numbered, item.exchange, item.stack));
+      items.set(id, new Item(numbered, item.order, item.exchange, item.stack));
     }
   }
 
@@ -64,6 +67,11 @@ final class MessageLog {
   /** Returns the stack of the thread that sent {@code message}; empty if it is unknown. */
   List<StackFrame> stack(Message message) {
     return items.get(message.id()).stack;
+  }
+
+  /** Returns whether {@code call} began before {@code message} was sent, even at the same time. */
+  boolean precedes(DiskLog.Call call, Message message) {
+    return call.order < items.get(message.id()).order;
   }
 
   private void addConnection(CapturedConnection connection) {
@@ -104,7 +112,7 @@ final class MessageLog {
             wire.type(),
             wire.text(),
             null);
-    items.add(new Item(message, exchange, last.stack));
+    items.add(new Item(message, last.order, exchange, last.stack));
   }
 
   /** Returns the name under which messages show a host of the simulator. */
@@ -134,7 +142,7 @@ final class MessageLog {
                 sent.message().getClass().getSimpleName(),
                 describe(sent.message()),
                 null);
-        items.add(new Item(message, -1, List.of()));
+        items.add(new Item(message, entry.order(), -1, List.of()));
       }
     }
   }
@@ -183,6 +191,6 @@ final class MessageLog {
     Message message =
         new Message(
             0, nanos, nanos, nanos, from, to, 0, history.f(event), text, history.place(invocation));
-    items.add(new Item(message, -1, List.of()));
+    items.add(new Item(message, Integer.MAX_VALUE, -1, List.of()));
   }
 }

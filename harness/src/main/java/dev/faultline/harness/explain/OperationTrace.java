@@ -18,7 +18,7 @@ import java.util.function.Function;
  * @param read the messages from other nodes that it read meanwhile
  * @param lastHeard the last message from another node that it read before the request
  * @param diskCalls its file changes and syncs meanwhile
- * @param unsynced those of its writes that were not durable when it responded
+ * @param unsynced those of its writes and renames that were not durable when it responded
  */
 record OperationTrace(
     Message request,
@@ -35,7 +35,8 @@ record OperationTrace(
    * Returns the trace of the operation invoked at history position {@code operation}; empty if no
    * response to it was captured.
    */
-  static Optional<OperationTrace> of(int operation, List<Message> messages, DiskLog disk) {
+  static Optional<OperationTrace> of(
+      int operation, List<Message> messages, MessageLog log, DiskLog disk) {
     List<Message> own =
         messages.stream().filter(each -> Objects.equals(each.operation(), operation)).toList();
     Optional<Message> response =
@@ -44,11 +45,11 @@ record OperationTrace(
         own.stream()
             .filter(each -> each.to().equals(answer.from()))
             .findFirst()
-            .map(request -> of(request, answer, messages, disk)));
+            .map(request -> of(request, answer, messages, log, disk)));
   }
 
   private static OperationTrace of(
-      Message request, Message response, List<Message> messages, DiskLog disk) {
+      Message request, Message response, List<Message> messages, MessageLog log, DiskLog disk) {
     String node = response.from();
     long fromNanos = readNanos(request);
     long toNanos = response.sentNanos();
@@ -70,7 +71,10 @@ record OperationTrace(
         lastHeard = each;
       }
     }
-    List<DiskLog.Call> calls = disk.between(node, fromNanos, toNanos);
+    List<DiskLog.Call> calls =
+        disk.between(node, fromNanos, toNanos).stream()
+            .filter(call -> log.precedes(call, response))
+            .toList();
     return new OperationTrace(
         request,
         response,
@@ -78,7 +82,9 @@ record OperationTrace(
         read,
         Optional.ofNullable(lastHeard),
         calls,
-        calls.stream().filter(call -> call.isWrite() && !disk.isSyncedBy(call, toNanos)).toList());
+        calls.stream()
+            .filter(call -> (call.isWrite() || call.isRename()) && !disk.isSyncedBy(call, toNanos))
+            .toList());
   }
 
   private static long readNanos(Message message) {
@@ -126,7 +132,8 @@ record OperationTrace(
 
   private String describeDisk() {
     if (!unsynced.isEmpty()) {
-      return "It wrote to %s, and responded before that was synced.".formatted(files(unsynced));
+      String verb = unsynced.stream().allMatch(DiskLog.Call::isRename) ? "renamed a file" : "wrote";
+      return "It %s to %s, and responded before that was synced.".formatted(verb, files(unsynced));
     }
     List<DiskLog.Call> syncs =
         diskCalls.stream().filter(call -> call.hasSucceededBy(response.sentNanos())).toList();

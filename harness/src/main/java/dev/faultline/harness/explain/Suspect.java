@@ -37,6 +37,9 @@ record Suspect(String description, Variation without) {
 
   private static final int MAX_PER_KIND = 3;
 
+  /** One power loss can affect several files on each node. */
+  private static final int MAX_LOST_FILES = 6;
+
   /** The background faults that exist in the Java simulator but have no {@link InjectedFault}. */
   private static final Set<SimulatorFault> THREAD_FAULTS =
       EnumSet.of(SimulatorFault.RACE, SimulatorFault.ABSENCE, SimulatorFault.STATICS);
@@ -91,7 +94,8 @@ record Suspect(String description, Variation without) {
     List<InjectedFault> all =
         replay.capture().faults().stream().filter(fault -> fault.kind() == kind).toList();
     List<Suspect> suspects = new ArrayList<>();
-    boolean isFrequent = all.size() > MAX_PER_KIND;
+    int max = kind == Kind.LOST_WRITE ? MAX_LOST_FILES : MAX_PER_KIND;
+    boolean isFrequent = all.size() > max;
     if (isFrequent) {
       suspects.add(
           new Suspect(
@@ -103,7 +107,7 @@ record Suspect(String description, Variation without) {
     }
     all.reversed().stream()
         .sorted(Comparator.comparingLong(fault -> -fault.durationNanos()))
-        .limit(isFrequent && (kind == Kind.DELAY || kind == Kind.DROP) ? 1 : MAX_PER_KIND)
+        .limit(isFrequent && (kind == Kind.DELAY || kind == Kind.DROP) ? 1 : max)
         .sorted(Comparator.comparingLong(InjectedFault::nanos))
         .forEach(fault ->
             suspects.add(

@@ -68,7 +68,8 @@ final class TraceAnalysis {
     this.messages = log.messages().stream().filter(each -> each.sentNanos() <= endNanos).toList();
     messages.forEach(each -> typeCounts.merge(type(each), 1, Integer::sum));
     for (int index : shownOperations(violation).stream().map(violation.history()::place).toList()) {
-      OperationTrace.of(index, messages, disk).ifPresent(trace -> operations.put(index, trace));
+      OperationTrace.of(index, messages, log, disk)
+          .ifPresent(trace -> operations.put(index, trace));
     }
     this.powerLosses =
         disk.powerLosses().reversed().stream()
@@ -255,15 +256,12 @@ final class TraceAnalysis {
 
   /** Returns what a node sent to nodes and clients between its first lost change and the loss. */
   private List<Message> sentAfterLostChange(DiskLog.PowerLoss loss) {
-    long fromNanos =
-        loss.losses().stream()
-            .flatMap(each -> each.change().stream())
-            .mapToLong(call -> call.nanos)
-            .min()
-            .orElse(Long.MAX_VALUE);
+    List<DiskLog.Call> changes =
+        loss.losses().stream().flatMap(each -> each.change().stream()).toList();
     return messages.stream()
         .filter(each -> each.from().equals(loss.node()))
-        .filter(each -> fromNanos <= each.sentNanos() && each.sentNanos() <= loss.nanos())
+        .filter(each -> each.sentNanos() <= loss.nanos())
+        .filter(each -> changes.stream().anyMatch(change -> log.precedes(change, each)))
         .filter(each -> each.connectsNodes() || each.operation() != null)
         .toList();
   }

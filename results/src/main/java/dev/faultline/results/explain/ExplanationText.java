@@ -200,12 +200,13 @@ public final class ExplanationText {
                 trace.messages().size(),
                 NumberText.count(trace.messageCount()),
                 NumberText.seconds(trace.fromNanos())));
+    // The disk calls precede the responses, so they come first if their times are equal.
     rows(
         "",
         Stream.concat(
-                trace.messages().stream().map(Row::of),
                 trace.diskCalls().stream()
-                    .map(call -> new Row(call.nanos(), call.node() + " disk", call.text())))
+                    .map(call -> new Row(call.nanos(), call.node() + " disk", call.text())),
+                trace.messages().stream().map(Row::of))
             .sorted(Comparator.comparingLong(Row::nanos))
             .toList());
   }

@@ -100,8 +100,8 @@ class SequenceDiagram {
     const messages = this.all.checked ? this.interval : this.trace.messages, from = fromNanos(this.trace.fromNanos), to = fromNanos(story.explanation.violationNanos);
     const faults = story.faults.filter(acted).flatMap(fault => [{ at: fault.from, fault: fault.words }, { at: fault.to, fault: fault.ended }]);
     return [
-      ...messages.map(message => ({ at: fromNanos(message.sentNanos), message })),
       ...this.trace.diskCalls.map(call => ({ at: fromNanos(call.nanos), call })),
+      ...messages.map(message => ({ at: fromNanos(message.sentNanos), message })),
       ...[...faults, ...this.trace.powerLosses.map(loss => ({ at: fromNanos(loss.nanos), fault: `${loss.node} loses unsynced data` }))].filter(({ at }) => at !== null && at >= from && at <= to)
     ].sort((a, b) => a.at - b.at);
   }
