@@ -5,37 +5,36 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.workloads.rules.RulesWorkload;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Gives many runs of an application faults that hit single calls between its roles. Application
  * bugs usually need one particular call to go wrong, such as a commit whose reply is lost, and
- * little else. These runs therefore have many such faults under a light load, which also makes them
- * cheap.
+ * little else. Starting the nodes costs more than a light load does, so a run packs in as many of
+ * these faults as it can, usually of all kinds and on all links.
  *
- * @param faults the faults with targets that the system should tolerate
+ * @param kinds the kinds of call fault that the system should tolerate; empty if no role uses
+ *     another
  */
-record CallFaults(List<String> faults) implements Strategy {
+record CallFaults(List<String> kinds) implements Strategy {
 
   static final List<String> KINDS = List.of("lost-reply", "failed-call", "slow-call", "call-crash");
 
-  /** Lists the faults between {@code roles} whose kinds are {@code allowed}. */
+  /** One in this many runs with call faults has only one kind, so that no other disturbs it. */
+  private static final int ONE_KIND_ONE_IN = 4;
+
   static CallFaults of(Roles roles, Predicate<String> allowed) {
-    List<String> faults = new ArrayList<>();
-    for (String link : FaultScope.connections(roles)) {
-      KINDS.stream().filter(allowed).forEach(kind -> faults.add(kind + ":" + link));
-    }
-    return new CallFaults(faults);
+    return new CallFaults(
+        FaultScope.connections(roles).isEmpty()
+            ? List.of()
+            : KINDS.stream().filter(allowed).toList());
   }
 
   @Override
   public void apply(RunDraft run) {
-    if (faults.isEmpty()) {
+    if (kinds.isEmpty()) {
       return;
     }
     RandomGenerator random = run.random("call faults");
@@ -43,17 +42,18 @@ record CallFaults(List<String> faults) implements Strategy {
     boolean hasRules = run.space().workloads().containsKey(RulesWorkload.NAME);
     boolean hitsCalls = random.nextInt(3) < (hasRules ? 2 : 1);
     if (hitsCalls || hasRules) {
-      run.choose(LoadSettings.RATE, random, "20", "50");
-      run.set(LoadSettings.DURATION, "10s");
+      run.choose(LoadSettings.RATE, random, "20", "20", "50");
+      run.choose(LoadSettings.CONCURRENCY, random, "4", "8");
+      run.set(LoadSettings.DURATION, "15s");
     }
     if (hitsCalls) {
       run.set(
           FaultSettings.FAULTS,
-          Stream.of(RunDraft.one(faults, random), RunDraft.one(faults, random))
-              .distinct()
-              .collect(Collectors.joining(",")));
-      run.choose(FaultSettings.EVERY, random, "500ms", "1s");
-      run.set(FaultSettings.FOR, "500ms");
+          random.nextInt(ONE_KIND_ONE_IN) == 0
+              ? RunDraft.one(kinds, random)
+              : String.join(",", kinds));
+      run.set(FaultSettings.EVERY, "500ms");
+      run.choose(FaultSettings.FOR, random, "500ms", "1s");
     }
   }
 }

@@ -55,8 +55,7 @@ class CallFaultsTest {
   @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
   void anApplicationGetsEveryCallFaultAndOthersToo() throws IOException {
     assertThat(faults(""))
-        .contains(
-            "lost-reply:app-db", "failed-call:app-db", "slow-call:app-db", "call-crash:app-db")
+        .contains("lost-reply", "failed-call", "slow-call", "call-crash")
         .anyMatch(fault -> fault.startsWith("kill"));
   }
 
@@ -64,7 +63,7 @@ class CallFaultsTest {
   @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
   void aSystemFileThatListsItsFaultsGetsNoOthers() throws IOException {
     assertThat(faults("run: {faults: [pause, slow-call]}\n"))
-        .contains("slow-call:app-db")
+        .contains("slow-call")
         .allMatch(fault -> fault.startsWith("pause") || fault.startsWith("slow-call"));
   }
 }
