@@ -14,8 +14,10 @@ import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -134,6 +136,25 @@ class RolesIT {
       assertThat(directory.resolve("again/latest/history.ndjson"))
           .hasSameTextualContentAs(directory.resolve("runs/latest/history.ndjson"));
     }
+  }
+
+  @Test
+  void aJavaServerAndALinuxProgramShareADeterministicRun() throws IOException {
+    assumeTrue(new Program("etcdctl", "").onPath().isPresent());
+    for (String out : List.of("runs", "again")) {
+      Ran ran =
+          run(
+              STORE_AND_WORKER.replace("system: etcd", "system: raft-server"),
+              PLAN,
+              "simulated",
+              out);
+      assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
+    }
+    assertThat(directory.resolve("runs/latest/logs/worker1/node.log"))
+        .content()
+        .contains("started");
+    assertThat(directory.resolve("again/latest/history.ndjson"))
+        .hasSameTextualContentAs(directory.resolve("runs/latest/history.ndjson"));
   }
 
   @ParameterizedTest
