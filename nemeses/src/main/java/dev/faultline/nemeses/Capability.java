@@ -37,7 +37,8 @@ public enum Capability {
   CORRUPT("flip bits in data files"),
   REWRITE_FILES("truncate or replace data files"),
   /** Seeing the requests and replies on each connection between nodes; see {@link CallInjector}. */
-  CALLS("intercept single calls between nodes");
+  CALLS("intercept single calls between nodes"),
+  FAILPOINTS("stop a simulated program at a call site");
 
   private final String words;
 

@@ -241,6 +241,21 @@ public interface Cluster {
     return Optional.empty();
   }
 
+  /**
+   * Arms a failpoint on {@code nodes}, until one of them makes its call or it is {@linkplain
+   * #disarm disarmed}. The stage needs no timeout, and completes on the run's event loop. By then
+   * the node has crashed, or its call has failed or is stalled.
+   *
+   * @throws UnsupportedOperationException in the stage, unless the cluster declares {@link
+   *     Capability#FAILPOINTS}
+   */
+  default CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> nodes) {
+    return cannot("arm a failpoint");
+  }
+
+  /** Removes a failpoint, and lets the thread that it stalls continue. */
+  default void disarm(String id) {}
+
   private static <T> CompletionStage<T> cannot(String act) {
     return CompletableFuture.failedFuture(
         new UnsupportedOperationException("this cluster cannot " + act));

@@ -86,6 +86,10 @@ public final class FaultDescription {
       case "slice" -> "traffic of " + links + " split into small pieces";
       case "clock" -> "clocks of " + nodes + " " + fault.detail().replaceFirst("^.*: ", "");
       case "disk" -> disk(fault, nodes);
+      case String kind when (kind + ":" + shape(fault)).equals("failpoint:error") ->
+          "error at " + nodes + " " + place(fault);
+      case String kind when (kind + ":" + shape(fault)).equals("failpoint:stall") ->
+          "a thread of " + nodes + " stalled " + place(fault);
       case "partition" -> partition(fault, nodes, others.isEmpty() ? "the others" : others);
       // The detail of a custom fault may only list its nodes.
       default ->
@@ -138,8 +142,8 @@ public final class FaultDescription {
   }
 
   /**
-   * Returns a format for an upgrade or a corruption, and otherwise an empty string. The variant
-   * tells these from custom faults of the same name.
+   * Returns a format for an upgrade, a corruption or a crash at a failpoint, and otherwise an empty
+   * string. The variant tells these from custom faults of the same name.
    */
   private static String change(FaultWindow fault) {
     return switch (fault.fault() + ":" + shape(fault)) {
@@ -147,9 +151,16 @@ public final class FaultDescription {
       case "upgrade:rollback" -> "%s rolled back";
       case "corrupt:bit-flip" -> "bits flipped in a file of %s";
       case "corrupt:truncate" -> "a file of %s truncated";
+      case "failpoint:crash" -> "%s killed " + place(fault);
+      case "failpoint:power-loss" -> "power loss at %s " + place(fault);
       case "corrupt:restore" -> "a file of %s replaced by an old copy";
       default -> "";
     };
+  }
+
+  /** Returns where a failpoint acted, such as {@code after fsync:db}. */
+  public static String place(FaultWindow fault) {
+    return fault.detail().substring(fault.detail().indexOf(": ") + 1).strip().replace("%", "");
   }
 
   private static String partition(FaultWindow fault, String nodes, String others) {

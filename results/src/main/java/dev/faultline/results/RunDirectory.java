@@ -122,6 +122,11 @@ public record RunDirectory(Path path) {
     return path.resolve("plan.json");
   }
 
+  /** Returns the path of the list of call sites, which runs of simulated programs have. */
+  public Path sites() {
+    return path.resolve("sites.txt");
+  }
+
   /** Returns the path of the checksums of the programs that ran. */
   public Path checksums() {
     return path.resolve("checksums.txt");

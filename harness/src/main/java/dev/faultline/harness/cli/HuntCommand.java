@@ -199,6 +199,7 @@ final class HuntCommand extends FaultlineCommand {
     }
     if (unmodified) {
       hunt.keep(keeping(begun));
+      hunt.recordCallSitesIn(begun.record().callSites());
     }
     AtomicBoolean interrupted = new AtomicBoolean();
     try (GracefulExit unused =

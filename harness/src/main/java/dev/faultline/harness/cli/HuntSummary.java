@@ -6,6 +6,7 @@ import dev.faultline.harness.hunt.Exercised;
 import dev.faultline.harness.hunt.HuntFigures;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
+import dev.faultline.harness.hunt.SiteCoverage;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
@@ -31,6 +32,9 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
   /** More would push the verdict off a small terminal. All are shown in full above it. */
   private static final int MAX_FURTHER_FINDINGS = 3;
 
+  /** The most call sites that are named on the screen. */
+  private static final int MAX_SITES = 5;
+
   /**
    * The shortest run with one kind of finding.
    *
@@ -53,6 +57,11 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
 
   record Coverage(int reached, int total, List<String> notReached) {}
 
+  /**
+   * The call sites that runs have reached. Those that no failpoint has hit are named, rarest first.
+   */
+  record CallSites(int seen, int hit, List<String> notHit) {}
+
   /** The members of the JSON output. */
   record Document(
       int version,
@@ -67,6 +76,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
       Exercised exercised,
       Map<String, Long> accepted,
       Coverage coverage,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CallSites callSites,
       List<Finding> findings) {}
 
   private HuntRecord.Totals totals() {
@@ -97,7 +107,16 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
         hunt.record().exercised(),
         hunt.record().acceptedRuns(),
         coverage(),
+        callSites(),
         findings);
+  }
+
+  private @Nullable CallSites callSites() {
+    SiteCoverage sites = hunt.record().callSites();
+    List<String> notHit = sites.notHit();
+    return sites.seen() == 0
+        ? null
+        : new CallSites(sites.seen(), sites.seen() - notHit.size(), notHit);
   }
 
   private Coverage coverage() {
@@ -122,6 +141,18 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
               .formatted(
                   coverage.reached(), coverage.total(), missed.isEmpty() ? "" : ". Not reached:"));
       missed.forEach(point -> lines.add("  " + point));
+    }
+    CallSites sites = callSites();
+    if (sites != null) {
+      List<String> rarest = sites.notHit().stream().limit(isDetailed ? MAX_SITES : 0).toList();
+      lines.add(
+          "call sites: %s seen, %s hit by a failpoint, %s not yet (see hunt.json)%s"
+              .formatted(
+                  sites.seen(),
+                  sites.hit(),
+                  sites.notHit().size(),
+                  rarest.isEmpty() ? "" : ", such as:"));
+      rarest.forEach(site -> lines.add("  " + site));
     }
     record
         .nearest()

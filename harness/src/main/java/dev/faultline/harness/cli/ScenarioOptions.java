@@ -60,6 +60,7 @@ final class ScenarioOptions {
                   FaultSettings.PLAN,
                   FaultSettings.WIPE_ON_RESTART,
                   FaultSettings.CORRUPT_FILES,
+                  FaultSettings.FAILPOINT,
                   UpgradeSettings.UPGRADE_TO,
                   UpgradeSettings.ROLLBACK));
 

@@ -89,6 +89,7 @@ public final class Hunt {
 
   private final Set<String> compared = new HashSet<>();
   private @Nullable Keeping keeping;
+  private SiteCoverage sites = new SiteCoverage();
   private boolean found;
 
   /**
@@ -154,6 +155,11 @@ public final class Hunt {
     compared.addAll(how.compared());
   }
 
+  /** Makes this hunt aim at the sites of {@code coverage}, and add those of its runs to it. */
+  public void recordCallSitesIn(SiteCoverage coverage) {
+    sites = coverage;
+  }
+
   /** Repeats a run from an earlier hunt, as run number 0. Returns empty if the hunt has ended. */
   Optional<HuntedRun> repeat(SequencedMap<ScenarioKey<?>, String> options)
       throws IOException, EnvironmentException {
@@ -188,6 +194,7 @@ public final class Hunt {
     // planned after the previous one has finished.
     boolean alone = RunSetup.askSimulator(Scenario.resolve(given), Simulator::runsPrograms);
     int behind = alone ? 1 : Corpus.BEHIND;
+    SiteSearch siteSearch = SiteSearch.of(generator.space());
     end.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
     series.make(
         threads,
@@ -204,7 +211,9 @@ public final class Hunt {
             next = Corpus.next(number, part);
             Seed runSeed = seed.fork("run " + number);
             Optional<SequencedMap<ScenarioKey<?>, String>> lead =
-                leads.follow(number, runSeed, behind);
+                leads
+                    .follow(number, runSeed, behind)
+                    .or(() -> siteSearch.aim(number, runSeed, sites));
             return Optional.of(() ->
                 end.isDone()
                     ? Optional.empty()
@@ -214,6 +223,7 @@ public final class Hunt {
           @Override
           public void take(HuntedRun run) throws IOException {
             leads.add(run);
+            sites.add(run);
             generator.learn(run);
             report(run);
           }

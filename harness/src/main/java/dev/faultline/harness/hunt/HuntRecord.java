@@ -87,6 +87,7 @@ public final class HuntRecord {
   @JsonProperty(isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private Map<String, Long> accepted = new TreeMap<>();
+  private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */
   public HuntRecord() {
@@ -157,6 +158,7 @@ public final class HuntRecord {
     counted = other.counted == null ? counted : exercised().and(other.counted);
     figures.add(other.figures);
     other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
+    callSites.add(other.callSites);
     other.moments.forEach((moment, runs) -> moments.merge(moment, runs, Long::sum));
     other.nearest.forEach((what, own) -> nearest.merge(what, own, Nearness::nearer));
     other.findings.forEach((kind, finding) -> findings.merge(kind, finding, HuntFinding::and));
@@ -196,6 +198,23 @@ public final class HuntRecord {
   /** Returns the number of runs that had each accepted finding, by its identifier. */
   public Map<String, Long> acceptedRuns() {
     return Collections.unmodifiableMap(accepted);
+  }
+
+  /** Returns the call sites, which a {@linkplain Hunt#recordCallSitesIn hunt} updates. */
+  public SiteCoverage callSites() {
+    return callSites;
+  }
+
+  /** Returns null if there are none, as for systems that are simulated in process. */
+  @JsonProperty(value = "callSites", isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  @Nullable SiteCoverage storedCallSites() {
+    return callSites.seen() == 0 ? null : callSites;
+  }
+
+  @JsonProperty(value = "callSites", isRequired = OptBoolean.FALSE)
+  void restoreCallSites(SiteCoverage stored) {
+    callSites = stored;
   }
 
   /** Returns the performance metrics of the runs. */

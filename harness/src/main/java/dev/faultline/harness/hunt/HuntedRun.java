@@ -96,7 +96,8 @@ public record HuntedRun(
             new TreeMap<>(),
             new TreeMap<>(),
             new TreeMap<>(),
-            Map.of()));
+            Map.of(),
+            List.of()));
   }
 
   /**
@@ -137,7 +138,8 @@ public record HuntedRun(
             run.moments(),
             run.combinations(),
             run.nearest(),
-            run.figures()),
+            run.figures(),
+            run.sites()),
         kept,
         beside,
         exercised,

@@ -36,7 +36,8 @@ public interface FaultLog {
 
   /**
    * Called after links and nodes have been instructed to remove a fault. The removal has not been
-   * verified yet; {@link #trouble} reports if it failed. Follows every {@link #started}.
+   * verified yet; {@link #trouble} reports if it failed. Follows every {@link #started}, and also
+   * reports a failpoint that was never reached.
    */
   void stopped(FaultRecord fault);
 

@@ -7,6 +7,7 @@ import dev.faultline.harness.loop.TimedCall.Answer;
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
+import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.Roles;
@@ -182,6 +183,10 @@ public final class PlanRunner {
   }
 
   private Step create(FaultStep step) {
+    Failpoint failpoint = step.fault().failpoint();
+    if (failpoint != null) {
+      return new FailpointRun(step, failpoint, this);
+    }
     return step.fault().symptom() instanceof Fault.Symptom.CallHit(CallFault call)
         ? new CallFaultRun(step, call, this)
         : new StepRun(step, this);

@@ -1,7 +1,7 @@
 package dev.faultline.harness.nemesis;
 
 /** The execution of one step of a fault plan. Confined to the event loop. */
-sealed interface Step permits StepRun, CallFaultRun, RestartRun {
+sealed interface Step permits StepRun, CallFaultRun, RestartRun, FailpointRun {
   FaultRecord record();
 
   boolean ended();

@@ -29,6 +29,7 @@ import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.MaintenancePlan;
 import dev.faultline.nemeses.plan.PlanGenerator;
 import dev.faultline.results.text.ScreenText;
@@ -276,6 +277,10 @@ record BreakableCluster(
               : "Some clock faults are not possible for %s: %s."
                   .formatted(system.name(), system.timekeeping().reason()));
     }
+    if (!scenario.faults().failpoints().isEmpty()
+        && !table.capabilities().contains(Capability.FAILPOINTS)) {
+      sentences.add("Failpoints need a Linux program or a Java server with --cluster simulated.");
+    }
     if (RunSetup.isAskedFor(StandardFault.DISK, scenario)
         && table.unmet(Capability.DISK).contains(Requirement.FUSE)) {
       FailingDisks.missing(scenario.cluster().kind())
@@ -317,11 +322,17 @@ record BreakableCluster(
     if (!drawn.leftOut().isEmpty()) {
       remarks.add("these faults do not fit into --duration and are skipped: " + drawn.leftOut());
     }
-    return MaintenancePlan.addTo(
-        asked.until().map(drawn.plan()::withEnd).orElse(drawn.plan()),
-        maintenance,
-        settings,
-        scenario.seed().fork("maintenance").random());
+    FaultPlan plan =
+        MaintenancePlan.addTo(
+            asked.until().map(drawn.plan()::withEnd).orElse(drawn.plan()),
+            maintenance,
+            settings,
+            scenario.seed().fork("maintenance").random());
+    List<FaultStep> steps = new ArrayList<>(plan.steps());
+    for (int i = 0; i < asked.failpoints().size(); i++) {
+      steps.add(asked.failpoints().get(i).step("p" + (i + 1), supported.roles()));
+    }
+    return new FaultPlan(steps);
   }
 
   private boolean isMaintenance(FaultSpec spec) {

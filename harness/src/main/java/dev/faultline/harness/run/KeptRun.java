@@ -66,6 +66,7 @@ public final class KeptRun {
       FileTree.delete(directory.path());
     } else {
       write(seen.get().run().history());
+      SitesFile.write(directory, seen.get().run().sites());
       report =
           new Run(request, RunListener.SILENT)
               .judge(directory, started, startedNanos, seen.get().cluster());

@@ -92,6 +92,7 @@ public final class Run {
                       metrics)
                   .carryOut());
       figures = environment::figures;
+      SitesFile.write(directory, environment.callSites());
     } finally {
       listener.ended();
     }

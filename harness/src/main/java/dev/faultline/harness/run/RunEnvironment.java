@@ -8,6 +8,7 @@ import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.results.RunSummary.HarnessHealth;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
@@ -114,4 +115,9 @@ interface RunEnvironment extends AutoCloseable {
 
   @Override
   default void close() throws IOException {}
+
+  /** Returns the call sites that simulated programs have reached, the rarest first. */
+  default List<SiteCount> callSites() {
+    return List.of();
+  }
 }

@@ -332,7 +332,7 @@ final class RunLifecycle {
     recorder.record(
         NemesisEvents.main(
             mainStartNanos,
-            request.plan().kinds().stream().map(kind -> kind.word()).toList(),
+            request.plan().requiredKinds().stream().map(kind -> kind.word()).toList(),
             commands == null ? request.scenario().load().rate() : 0));
     if (cluster.capabilities().contains(Capability.LEADER)) {
       watch.watchLeader(

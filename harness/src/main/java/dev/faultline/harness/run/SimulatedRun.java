@@ -25,6 +25,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
+import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.results.compare.RunFigure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,6 +56,7 @@ import org.jspecify.annotations.Nullable;
  *     closely followed the other
  * @param nearest for each numeric assertion, how close the programs came to its target, and when
  * @param figures performance metrics, such as election times and message counts
+ * @param sites the call sites that unmodified programs reached, the rarest first
  */
 public record SimulatedRun(
     History history,
@@ -65,7 +67,8 @@ public record SimulatedRun(
     SortedMap<String, Long> moments,
     SortedMap<String, Long> combinations,
     SortedMap<String, Nearest> nearest,
-    Map<RunFigure, Double> figures) {
+    Map<RunFigure, Double> figures,
+    List<SiteCount> sites) {
 
   public SimulatedRun {
     results = List.copyOf(results);
@@ -158,7 +161,8 @@ public record SimulatedRun(
             moments,
             combinations,
             nearest,
-            world.figures(history));
+            world.figures(history),
+            world.callSites());
     return Optional.of(new Seen(run, seen.get()));
   }
 
@@ -389,6 +393,11 @@ public record SimulatedRun(
     /** Returns the hit count of each coverage point that the nodes declare, if any. */
     SortedMap<String, Long> moments() {
       return cluster.map(VirtualCluster::moments).orElseGet(TreeMap::new);
+    }
+
+    @Override
+    public List<SiteCount> callSites() {
+      return cluster.map(VirtualCluster::callSites).orElse(List.of());
     }
 
     @Override

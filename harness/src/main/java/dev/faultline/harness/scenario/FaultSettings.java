@@ -11,6 +11,7 @@ import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.EndCondition;
+import dev.faultline.nemeses.plan.FailpointText;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
@@ -21,6 +22,7 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.PatternSyntaxException;
+import java.util.stream.Collectors;
 
 /**
  * The fault settings of a run: either the fault kinds with their interval and duration, or an
@@ -33,7 +35,8 @@ public record FaultSettings(
     Optional<EndCondition> until,
     Optional<Path> plan,
     boolean wipeOnRestart,
-    List<String> corruptFiles) {
+    List<String> corruptFiles,
+    List<FailpointText> failpoints) {
 
   /** Returns whether {@code --corrupt-files} allows damage to the file at a relative path. */
   public Predicate<String> corruptible() {
@@ -145,8 +148,26 @@ public record FaultSettings(
                   ? ""
                   : patterns.stream().map(ScenarioKey::quoted).toList().toString());
 
+  public static final ScenarioKey<List<FailpointText>> FAILPOINT =
+      new ScenarioKey<List<FailpointText>>(
+              "failpoint",
+              "SPEC",
+              "",
+              "Add a fault at a system call of a simulated program, such as 'crash after fsync:db:defrag call 2 on n1'. The action is crash, power-loss, error or stall. A run's sites.txt lists the call sites. Separate several with commas.",
+              (given, unused) -> given.elements().map(FailpointText::parse).toList(),
+              all ->
+                  all.isEmpty()
+                      ? ""
+                      : ScenarioKey.quoted(
+                          all.stream()
+                              .map(FailpointText::toString)
+                              .collect(Collectors.joining(", "))))
+          .unusedWhere(scenario ->
+              Scenario.reason(
+                  scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults"));
+
   static final List<ScenarioKey<?>> KEYS =
-      List.of(FAULTS, EVERY, FOR, UNTIL, PLAN, WIPE_ON_RESTART, CORRUPT_FILES);
+      List.of(FAULTS, EVERY, FOR, UNTIL, PLAN, WIPE_ON_RESTART, CORRUPT_FILES, FAILPOINT);
 
   /**
    * Parses a list of faults. If no custom faults can exist, an unknown name is rejected here, where

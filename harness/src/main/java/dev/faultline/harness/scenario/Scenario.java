@@ -361,7 +361,8 @@ public record Scenario(
         get(FaultSettings.UNTIL),
         get(FaultSettings.PLAN),
         get(FaultSettings.WIPE_ON_RESTART),
-        get(FaultSettings.CORRUPT_FILES));
+        get(FaultSettings.CORRUPT_FILES),
+        get(FaultSettings.FAILPOINT));
   }
 
   public UpgradeSettings upgrade() {

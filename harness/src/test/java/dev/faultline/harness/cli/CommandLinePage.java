@@ -184,6 +184,8 @@ final class CommandLinePage {
             case "accepted" -> "The number of runs with each accepted finding, by its identifier.";
             case "coverage" ->
                 "The numbers of coverage points `reached` and in `total`, and the names of those `notReached`.";
+            case "callSites" ->
+                "The numbers of [call sites](../how-to/failpoints.md#hunts) `seen` and `hit` by a failpoint, and the names of those `notHit`. Only for unmodified servers.";
             case "findings" ->
                 "One object for each kind of finding, violations first, with `verdict`, `kind`, its identifiers (`ids`), `summary`, the number of `runs`, and the commands that reproduce the shortest run (`again`). If that run is stored, `directory` and `report` give its paths.";
             default -> throw new AssertionError("describe the member " + member.getName());

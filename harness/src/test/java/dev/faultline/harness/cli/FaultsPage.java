@@ -84,7 +84,7 @@ final class FaultsPage {
         List.of("faultline run --faults partition,kill:leader --every 5s --fault-duration 2s"));
     page.text(
         """
-        [Upgrades](../how-to/upgrades.md), [corruption](../how-to/corruption.md) and
+        [Upgrades](../how-to/upgrades.md), [corruption](../how-to/corruption.md), [failpoints](../how-to/failpoints.md) and
         [faults of single calls](../how-to/call-faults.md) have their own pages.
         You can also define [custom faults](../how-to/custom-faults.md). In simulation,
         [simulator faults](simulator-faults.md) occur in addition to these.
@@ -247,9 +247,10 @@ final class FaultsPage {
    * Returns whether a run accepts {@code fault}, on a machine that meets the page's requirements.
    */
   private static boolean isSupported(String options, FaultSpec fault) {
-    boolean isUpgrade = fault.kind() == StandardFault.UPGRADE; // It is requested by its option.
+    boolean hasOwnOption =
+        fault.kind() == StandardFault.UPGRADE || fault.kind() == StandardFault.FAILPOINT;
     GivenOptions given =
-        GivenOptions.NONE.with(FaultSettings.FAULTS, isUpgrade ? "none" : fault.toString());
+        GivenOptions.NONE.with(FaultSettings.FAULTS, hasOwnOption ? "none" : fault.toString());
     for (String option : options.split(" (?=[a-z-]+=)", -1)) {
       String[] parts = option.split("=", 2);
       given = given.with(Scenario.named(parts[0]), parts[1]);
@@ -257,7 +258,7 @@ final class FaultsPage {
     Scenario scenario = Scenario.resolve(given);
     try {
       try (RunSetup setup = RunSetup.of(scenario)) {
-        return !isUpgrade
+        return !hasOwnOption
             || setup.request().supportedFaults(setup.request().links()).includes(fault);
       }
     } catch (UserError e) {

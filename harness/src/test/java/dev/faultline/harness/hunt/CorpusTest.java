@@ -51,7 +51,8 @@ class CorpusTest {
             new TreeMap<>(),
             new TreeMap<>(combinations),
             new TreeMap<>(nearest),
-            Map.of()));
+            Map.of(),
+            List.of()));
   }
 
   /** Returns what the runs with these numbers follow; some are fresh all the same. */

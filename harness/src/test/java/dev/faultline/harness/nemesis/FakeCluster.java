@@ -9,6 +9,8 @@ import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
@@ -46,6 +48,7 @@ final class FakeCluster implements Cluster {
   final Map<String, ClockState> clocks = new HashMap<>();
   final Map<String, DiskState> disks = new HashMap<>();
   final CallInjector calls = new CallInjector();
+  final Map<String, CompletableFuture<FailpointHit>> armed = new HashMap<>();
   private int probes;
 
   /** Whether the answer to a probe comes back on the link in the other direction. */
@@ -98,6 +101,16 @@ final class FakeCluster implements Cluster {
   @Override
   public Set<Capability> capabilities() {
     return capabilities;
+  }
+
+  @Override
+  public CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> targets) {
+    return armed.computeIfAbsent(id, unused -> new CompletableFuture<>());
+  }
+
+  @Override
+  public void disarm(String id) {
+    armed.remove(id);
   }
 
   private CompletionStage<Void> act(String name, String node, NodeCondition becomes) {

@@ -64,7 +64,8 @@ public record ActiveFault(
           StandardFault.SLOW_CALL,
           StandardFault.CALL_CRASH,
           StandardFault.DISCONNECT,
-          StandardFault.CLOCK ->
+          StandardFault.CLOCK,
+          StandardFault.FAILPOINT ->
           NodeCondition.RUNNING;
       case CustomFault unused ->
           NodeCondition.RUNNING; // A custom fault manages its targets itself.

@@ -3,12 +3,15 @@ package dev.faultline.nemeses.fault;
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
+import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,6 +34,7 @@ import org.jspecify.annotations.Nullable;
  *     cluster
  * @param exchange the number of the call that a {@linkplain FaultKind#isCallFault call fault} hits
  *     on a connection; 0 for other faults
+ * @param failpoint the call at which the fault acts; null unless it is a failpoint
  */
 public record Fault(
     FaultKind kind,
@@ -39,7 +43,8 @@ public record Fault(
     LinkState state,
     ClockState clock,
     String target,
-    int exchange) {
+    int exchange,
+    @Nullable Failpoint failpoint) {
 
   /**
    * Creates a fault and validates its parameters.
@@ -52,9 +57,26 @@ public record Fault(
     clock =
         variant instanceof ClockShape shape ? FaultChecks.checked(shape, clock) : ClockState.RIGHT;
     exchange = FaultChecks.checkedExchange(kind, exchange);
+    if (kind == StandardFault.FAILPOINT && failpoint == null) {
+      throw new PlanException(
+          "a failpoint needs a call site",
+          "Use an option such as --failpoint 'crash after fsync', or 'site' in a plan.");
+    }
   }
 
-  /** Creates a fault that is not a call fault. */
+  /** Creates a fault that is not a failpoint. */
+  public Fault(
+      FaultKind kind,
+      Variant variant,
+      List<String> nodes,
+      LinkState state,
+      ClockState clock,
+      String target,
+      int exchange) {
+    this(kind, variant, nodes, state, clock, target, exchange, null);
+  }
+
+  /** Creates a fault that is neither a call fault nor a failpoint. */
   public Fault(
       FaultKind kind,
       Variant variant,
@@ -62,7 +84,7 @@ public record Fault(
       LinkState state,
       ClockState clock,
       String target) {
-    this(kind, variant, nodes, state, clock, target, 0);
+    this(kind, variant, nodes, state, clock, target, 0, null);
   }
 
   /** Creates a fault that applies to the whole cluster. */
@@ -74,6 +96,22 @@ public record Fault(
   /** Creates a fault that has no severity parameters. */
   public Fault(FaultKind kind, Variant variant, List<String> nodes) {
     this(kind, variant, nodes, LinkState.HEALTHY, ClockState.RIGHT);
+  }
+
+  /**
+   * Returns the fault that arms {@code failpoint} on {@code nodes}, or on all if there are none.
+   */
+  public static Fault of(Failpoint failpoint, List<String> nodes) {
+    Variant variant = FailpointShape.valueOf(failpoint.action().name());
+    return new Fault(
+        StandardFault.FAILPOINT,
+        variant,
+        nodes,
+        LinkState.HEALTHY,
+        ClockState.RIGHT,
+        "",
+        0,
+        failpoint);
   }
 
   public boolean needsLeader() {
@@ -101,10 +139,13 @@ public record Fault(
   }
 
   /**
-   * Returns a short description of the severity of a clock fault, a slow disk or a call fault;
-   * empty for other faults.
+   * Returns a short description of the severity of a clock fault, a slow disk or a call fault, or
+   * the place of a failpoint; empty for other faults.
    */
   public String degree() {
+    if (failpoint != null) {
+      return failpoint.place();
+    }
     if (kind.isCallFault()) {
       return "call "
           + exchange
@@ -136,7 +177,10 @@ public record Fault(
         LinkState link = linkState();
         yield link.cut() ? new Symptom.Silence() : new Symptom.Delay(0, link.latency());
       }
-      case StandardFault.KILL, StandardFault.UPGRADE, StandardFault.CORRUPT ->
+      case StandardFault.KILL,
+          StandardFault.UPGRADE,
+          StandardFault.CORRUPT,
+          StandardFault.FAILPOINT ->
           new Symptom.Condition(NodeCondition.DOWN);
       case StandardFault.PAUSE -> new Symptom.Condition(NodeCondition.PAUSED);
       case StandardFault.DISCONNECT -> new Symptom.Absence();

@@ -83,7 +83,8 @@ final class FaultChecks {
           StandardFault.CLOCK,
           StandardFault.MEMBER,
           StandardFault.UPGRADE,
-          StandardFault.CORRUPT ->
+          StandardFault.CORRUPT,
+          StandardFault.FAILPOINT ->
           LinkState.HEALTHY;
       case CustomFault unused -> LinkState.HEALTHY;
     };

@@ -135,7 +135,8 @@ public final class FaultGenerator {
           StandardFault.CLOCK,
           StandardFault.MEMBER,
           StandardFault.UPGRADE,
-          StandardFault.CORRUPT ->
+          StandardFault.CORRUPT,
+          StandardFault.FAILPOINT ->
           LinkState.HEALTHY;
       case CustomFault unused -> LinkState.HEALTHY;
     };

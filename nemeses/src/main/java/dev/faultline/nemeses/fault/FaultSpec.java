@@ -4,6 +4,7 @@ import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -45,10 +46,13 @@ public record FaultSpec(FaultKind kind, Optional<Variant> variant, String target
         : kind.variants();
   }
 
-  /** Returns the names of all built-in faults, both with and without a variant. */
+  /**
+   * Returns the names of the built-in faults that {@code --faults} accepts, both with and without a
+   * variant.
+   */
   public static List<String> names() {
     List<String> names = new ArrayList<>();
-    for (FaultKind kind : StandardFault.values()) {
+    for (FaultKind kind : EnumSet.complementOf(EnumSet.of(StandardFault.FAILPOINT))) {
       names.add(kind.word());
       names.addAll(kind.variantNames());
     }

@@ -4,6 +4,7 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.CorruptionShape;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
+import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.fault.Variant.UpgradeShape;
 import java.util.EnumSet;
@@ -71,7 +72,11 @@ public enum StandardFault implements FaultKind {
   CALL_CRASH(
       Capability.CALLS,
       "Kill a node between two of its outgoing calls, then restart it with its data.",
-      Target.OF_LINKS);
+      Target.OF_LINKS),
+  FAILPOINT(
+      Capability.FAILPOINTS,
+      "Act once, at a system call of a simulated program. Set by --failpoint, not by --faults.",
+      List.of(FailpointShape.values()));
 
   private final String word = name().toLowerCase(Locale.ROOT).replace('_', '-');
   private final Capability capability;
@@ -142,6 +147,13 @@ public enum StandardFault implements FaultKind {
             case ROLLBACK ->
                 "Start one node on the original version again; see --upgrade-rollback.";
           };
+      case FailpointShape shape ->
+          switch (shape) {
+            case CRASH -> "Kill the node, then restart it with its data.";
+            case POWER_LOSS -> "Cut the node's power, which loses unsynced writes.";
+            case ERROR -> "Fail the call. After a disk error, the node is restarted.";
+            case STALL -> "Block the calling thread, while the others continue.";
+          };
       case CorruptionShape shape ->
           switch (shape) {
             case BIT_FLIP -> "Flip one to eight bits.";
@@ -175,6 +187,7 @@ public enum StandardFault implements FaultKind {
               case DiskShape shape -> shape.needs();
               case UpgradeShape unused -> capability;
               case CorruptionShape shape -> shape.needs();
+              case FailpointShape unused -> capability;
             });
     if (variant.needsLeader()) {
       needed.add(Capability.LEADER);

@@ -3,6 +3,7 @@ package dev.faultline.nemeses.fault;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.Failpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -18,7 +19,8 @@ public sealed interface Variant
         Variant.ClockShape,
         Variant.DiskShape,
         Variant.UpgradeShape,
-        Variant.CorruptionShape {
+        Variant.CorruptionShape,
+        Variant.FailpointShape {
 
   String name();
 
@@ -31,7 +33,7 @@ public sealed interface Variant
   default int minNodes() {
     return switch (choice()) {
       case MINORITY, ALL_BUT_ONE, ORDER -> 3;
-      case LEADER, ALL, ONE, HALF, SOME, MAJORITY -> 1;
+      case LEADER, ALL, ONE, HALF, SOME, MAJORITY, ANY -> 1;
     };
   }
 
@@ -161,6 +163,24 @@ public sealed interface Variant
     }
   }
 
+  /** The variants of a failpoint, one for each of its actions. */
+  enum FailpointShape implements Variant {
+    CRASH,
+    POWER_LOSS,
+    ERROR,
+    STALL;
+
+    @Override
+    public NodeChoice choice() {
+      return NodeChoice.ANY;
+    }
+
+    /** Returns the action of the same name. */
+    public Failpoint.Action action() {
+      return Failpoint.Action.valueOf(name());
+    }
+  }
+
   /** How a fault's target nodes are selected. The plan lists them unless they are implied. */
   enum NodeChoice {
     /** The leader at the time the fault begins; the plan lists no nodes. */
@@ -176,14 +196,16 @@ public sealed interface Variant
     MAJORITY,
     ALL_BUT_ONE,
     /** Every node, in an order that is significant. */
-    ORDER;
+    ORDER,
+    /** Any number of nodes; if the plan lists none, every node. */
+    ANY;
 
     /**
      * Returns the minimum number of nodes that a plan lists for a cluster of size {@code nodes}.
      */
     int minTargets(int nodes) {
       return switch (this) {
-        case LEADER, ALL -> 0;
+        case LEADER, ALL, ANY -> 0;
         case ONE, SOME, MINORITY -> 1;
         case HALF -> nodes / 2;
         case MAJORITY -> nodes / 2 + 1;
@@ -198,7 +220,7 @@ public sealed interface Variant
     int maxTargets(int nodes) {
       return switch (this) {
         case MINORITY -> (nodes - 1) / 2;
-        case SOME, MAJORITY -> nodes;
+        case SOME, MAJORITY, ANY -> nodes;
         case LEADER, ALL, ONE, HALF, ALL_BUT_ONE, ORDER -> minTargets(nodes);
       };
     }
@@ -223,7 +245,8 @@ public sealed interface Variant
         throw new IllegalArgumentException(
             "this fault targets the leader, but no leader was given");
       }
-      return leader != null && this == LEADER ? List.of(leader) : this == ALL ? cluster : named;
+      boolean isEveryNode = this == ALL || (this == ANY && named.isEmpty());
+      return leader != null && this == LEADER ? List.of(leader) : isEveryNode ? cluster : named;
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.nemeses.plan;
 
 import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Role;
@@ -39,6 +40,19 @@ public record FaultPlan(List<FaultStep> steps) {
     kinds.retainAll(planned);
     kinds.addAll(planned);
     return kinds;
+  }
+
+  /**
+   * Returns the kinds of fault that must take effect for a run to be valid: all, except failpoints
+   * if each of them is optional.
+   */
+  public Set<FaultKind> requiredKinds() {
+    return new FaultPlan(steps.stream().filter(step -> !isOptional(step)).toList()).kinds();
+  }
+
+  private static boolean isOptional(FaultStep step) {
+    Failpoint failpoint = step.fault().failpoint();
+    return failpoint != null && failpoint.isOptional();
   }
 
   /** Returns the capabilities that a cluster of size {@code nodes} needs to execute this plan. */

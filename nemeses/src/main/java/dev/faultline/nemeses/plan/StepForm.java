@@ -2,15 +2,18 @@ package dev.faultline.nemeses.plan;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
+import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -37,7 +40,11 @@ record StepForm(
     @Nullable String ahead,
     @Nullable String period,
     @Nullable Double rate,
-    @Nullable Integer exchange) {
+    @Nullable Integer exchange,
+    @Nullable String timing,
+    @Nullable String site,
+    @Nullable Integer call,
+    @Nullable Boolean optional) {
 
   private static final List<String> EVENTS =
       List.of("leader-changed", "fault-started", "fault-stopped", "node-restarted");
@@ -59,6 +66,7 @@ record StepForm(
     }
     LinkState links = fault.state();
     ClockState clocks = fault.clock();
+    Failpoint failpoint = fault.failpoint();
     return new StepForm(
         step.id(),
         at,
@@ -78,7 +86,11 @@ record StepForm(
         clocks.ahead().isNegative() ? "-" + text(clocks.ahead().negated()) : text(clocks.ahead()),
         text(clocks.period()),
         clocks.rate() == 1 ? null : clocks.rate(),
-        fault.exchange() == 0 ? null : fault.exchange());
+        fault.exchange() == 0 ? null : fault.exchange(),
+        failpoint == null ? null : failpoint.timing().word(),
+        failpoint == null ? null : failpoint.site().toString(),
+        failpoint == null || failpoint.call() == 1 ? null : failpoint.call(),
+        failpoint == null || !failpoint.isOptional() ? null : true);
   }
 
   private static @Nullable String text(Duration duration) {
@@ -130,12 +142,37 @@ record StepForm(
         spec.kind().isCallFault() && exchange == null
             ? new CustomFault(spec.kind().word())
             : spec.kind();
-    int call = Objects.requireNonNullElse(exchange, 0);
-    Fault restored = new Fault(kind, variant.get(), named, links(), clocks(), spec.target(), call);
-    same("exchange", call, restored.exchange(), spec);
+    int number = Objects.requireNonNullElse(exchange, 0);
+    Fault restored =
+        new Fault(
+            kind,
+            variant.get(),
+            named,
+            links(),
+            clocks(),
+            spec.target(),
+            number,
+            failpoint(variant.get(), where));
+    same("exchange", number, restored.exchange(), spec);
     rejectForeign(links(), restored.state(), spec);
     rejectForeign(clocks(), restored.clock(), spec);
     return restored;
+  }
+
+  private @Nullable Failpoint failpoint(Variant variant, String where) {
+    if (variant instanceof FailpointShape shape) {
+      return new Failpoint(
+          shape.action(),
+          Failpoint.Timing.parse(required(timing, "timing", where)),
+          SitePattern.parse(required(site, "site", where)),
+          Objects.requireNonNullElse(call, 1),
+          Objects.requireNonNullElse(optional, false));
+    }
+    if (timing != null || site != null || call != null || optional != null) {
+      throw new PlanException(
+          "'timing', 'site', 'call' and 'optional' apply only to failpoints", "Remove them.");
+    }
+    return null;
   }
 
   /** In a plan, a target without a variant stands for all of its nodes. */

@@ -107,7 +107,8 @@ class ActiveFaultsTest {
     Random random = new Random(seed);
     FaultGenerator drawer =
         new FaultGenerator(random, NODES, new SupportedFaults(5, EnumSet.allOf(Capability.class)));
-    List<StandardFault> kinds = List.of(StandardFault.values());
+    List<StandardFault> kinds =
+        List.copyOf(EnumSet.complementOf(EnumSet.of(StandardFault.FAILPOINT)));
     List<ActiveFault> faults = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       StandardFault kind = kinds.get(random.nextInt(kinds.size()));

@@ -16,6 +16,7 @@ import static dev.faultline.nemeses.Capability.CUT;
 import static dev.faultline.nemeses.Capability.DISCONNECT;
 import static dev.faultline.nemeses.Capability.DISK;
 import static dev.faultline.nemeses.Capability.DISK_STALL;
+import static dev.faultline.nemeses.Capability.FAILPOINTS;
 import static dev.faultline.nemeses.Capability.KILL;
 import static dev.faultline.nemeses.Capability.LEADER;
 import static dev.faultline.nemeses.Capability.LOSSY;
@@ -109,7 +110,7 @@ public record CapabilityTable(
           row(List.of(DISK), List.of(SSH, IN_PROCESS_SIMULATOR, JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(List.of(DISK), List.of(PROCESS), Requirement.FUSE),
           row(List.of(DISK), List.of(DOCKER), Requirement.FUSE, Requirement.DATA_DIRECTORY),
-          row(List.of(DISK_STALL), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
+          row(List.of(DISK_STALL, FAILPOINTS), List.of(JAVA_SIMULATOR, LINUX_SIMULATOR)),
           row(
               List.of(UPGRADE, CORRUPT, REWRITE_FILES),
               List.of(PROCESS, DOCKER, JAVA_SIMULATOR, LINUX_SIMULATOR)),

@@ -153,6 +153,14 @@ public final class CrashModel implements Closeable {
     log(file).beforeMap(position, length);
   }
 
+  /**
+   * Cuts the latest write to a file short at a random page boundary, as SIGKILL can: Linux checks
+   * for it before it copies each page. Does nothing if that write has been synced.
+   */
+  public void interruptWrite(Path file, RandomGenerator random) throws IOException {
+    log(file).interruptWrite(random);
+  }
+
   private UnsyncedFile log(Path path) throws IOException {
     settle();
     long inode = inode(path);

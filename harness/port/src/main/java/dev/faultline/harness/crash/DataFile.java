@@ -7,8 +7,11 @@ import java.nio.file.Path;
 /** The crash model's own handle on a file. It stays valid when the file is renamed or unlinked. */
 public class DataFile extends RandomAccessFile {
 
-  /** The unit that reaches the disk atomically: a page of the cache, and a file system block. */
+  /** The unit that is written back and allocated: a page of the cache, and a file system block. */
   public static final int BLOCK_BYTES = 4096;
+
+  /** The unit that a disk writes atomically. */
+  static final int SECTOR_BYTES = 512;
 
   /** Opens an existing regular file. */
   @FunctionalInterface

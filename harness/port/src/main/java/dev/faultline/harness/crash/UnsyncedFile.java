@@ -133,6 +133,13 @@ final class UnsyncedFile {
     }
   }
 
+  /** Undoes a random number of the last pages of the latest write. */
+  void interruptWrite(RandomGenerator random) throws IOException {
+    if (!log.isEmpty()) {
+      log.getLast().tear(file, random, BLOCK_BYTES);
+    }
+  }
+
   // Syncs.
 
   /** Returns the position of the end of the log, for {@link #sync}. */
@@ -279,7 +286,7 @@ final class UnsyncedFile {
       if (losesAll) {
         lost.getFirst().undo(file);
       } else {
-        lost.getFirst().tear(file, random);
+        lost.getFirst().tear(file, random, lost.getFirst().atomicBytes());
       }
       restoreSyncedBlocks(lost.getFirst().number());
       writeBlocks(overtaking, size());

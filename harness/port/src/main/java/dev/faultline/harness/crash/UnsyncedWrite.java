@@ -1,6 +1,7 @@
 package dev.faultline.harness.crash;
 
 import static dev.faultline.harness.crash.DataFile.BLOCK_BYTES;
+import static dev.faultline.harness.crash.DataFile.SECTOR_BYTES;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -85,17 +86,25 @@ record UnsyncedWrite(
   }
 
   /**
-   * Simulates a torn write: keeps a random number of the write's leading blocks, possibly none, and
+   * Returns the unit in which this write reaches the disk. An overwrite can tear at any sector. A
+   * file grows only by whole blocks, because its size is recorded after their data.
+   */
+  int atomicBytes() {
+    return to <= sizeBefore ? SECTOR_BYTES : BLOCK_BYTES;
+  }
+
+  /**
+   * Simulates a torn write: keeps a random number of the write's leading units, possibly none, and
    * undoes the rest. All later changes to {@code file} must have been undone already.
    */
-  void tear(DataFile file, RandomGenerator random) throws IOException {
+  void tear(DataFile file, RandomGenerator random, int unitBytes) throws IOException {
     long end = reachesEnd() ? file.length() : to;
-    long firstBlock = from / BLOCK_BYTES;
-    long written = random.nextLong(Math.max(1, end / BLOCK_BYTES - firstBlock + 1));
+    long firstUnit = from / unitBytes;
+    long written = random.nextLong(Math.max(1, end / unitBytes - firstUnit + 1));
     if (written == 0 || isResize) {
       undo(file);
     } else {
-      long boundary = (firstBlock + written) * BLOCK_BYTES;
+      long boundary = (firstUnit + written) * unitBytes;
       restore(file, boundary, Math.max(sizeBefore, boundary));
     }
   }

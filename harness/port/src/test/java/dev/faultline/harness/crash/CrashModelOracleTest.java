@@ -124,7 +124,9 @@ class CrashModelOracleTest {
             default -> {
               int to = random.nextInt(from, SECTORS) + 1;
               program.write(from, to);
-              for (int boundary = from / 4 * 4 + 4; boundary < to; boundary += 4) {
+              boolean overwrites = before[to - 1] != ABSENT;
+              int unit = overwrites ? 1 : BLOCK_BYTES / SECTOR;
+              for (int boundary = from / unit * unit + unit; boundary < to; boundary += unit) {
                 int[] torn = before.clone();
                 System.arraycopy(program.state(), 0, torn, 0, boundary);
                 possible.add(torn);

@@ -136,6 +136,34 @@ class CrashModelTest {
   }
 
   @Test
+  void aWriteIntoAPreallocatedFileIsTornAtSectorBoundaries() throws IOException {
+    assertThat(
+            outcomes(random -> {
+              Files.writeString(root.resolve("log"), "a".repeat(BLOCK_BYTES));
+              write("log", 500, "b".repeat(600));
+              model.losePower(random, false);
+              assertThat(read("log")).matches("a+b*a+").hasSize(BLOCK_BYTES);
+              return read("log").replace("a", "").length();
+            }))
+        .containsExactlyInAnyOrder("0", "12", "524", "600");
+  }
+
+  @Test
+  void aKillInterruptsOnlyTheLatestWriteAndOnlyBetweenPages() throws IOException {
+    assertThat(
+            outcomes(random -> {
+              Files.writeString(root.resolve("log"), "");
+              write("log", 0, "first,");
+              write("log", 6, "c".repeat(2 * BLOCK_BYTES));
+              model.interruptWrite(root.resolve("log"), random);
+              sync("log");
+              assertThat(read("log")).matches("first,c*");
+              return read("log").length();
+            }))
+        .containsExactlyInAnyOrder("6", "4096", "8192");
+  }
+
+  @Test
   void overwrittenBlocksAreReorderedOnlyIfAsked() throws IOException {
     Scenario overwrite =
         random -> {

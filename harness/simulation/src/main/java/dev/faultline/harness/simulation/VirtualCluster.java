@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.ClockReading;
 import dev.faultline.nemeses.ClockState;
@@ -16,6 +17,7 @@ import dev.faultline.nemeses.LinkEffect;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -129,6 +131,13 @@ public abstract class VirtualCluster implements ManagedCluster {
   /** Returns why {@code node} exited unexpectedly, if it did and has no log file to say so. */
   public Optional<String> exitReason(String node) {
     return Optional.empty();
+  }
+
+  /**
+   * Returns the call sites that unmodified programs reached in the main phase, the rarest first.
+   */
+  public List<SiteCount> callSites() {
+    return List.of();
   }
 
   /** Returns how often the nodes have reached each coverage point. */

@@ -16,6 +16,7 @@ import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -53,6 +54,7 @@ final class LinuxMachine implements NodeMachine {
   private int incarnations;
   private @Nullable LinuxNode node;
   private @Nullable String missed;
+  private @Nullable CallSites sites;
 
   /**
    * Creates a machine whose program has not started.
@@ -101,6 +103,11 @@ final class LinuxMachine implements NodeMachine {
   }
 
   @Override
+  public void reportCallsTo(CallSites sites) {
+    this.sites = sites;
+  }
+
+  @Override
   public void start() throws IOException {
     LinuxWorld world = worlds.world();
     incarnations++;
@@ -121,6 +128,7 @@ final class LinuxMachine implements NodeMachine {
             setup.log(),
             status -> surroundings.scheduler().post(() -> exited(incarnation, status)));
     started.refusals().addKnownProbes(knownProbes);
+    started.reportCallsTo(sites);
     node = started;
     missed = null;
     disk.onProgramStart();

@@ -501,7 +501,13 @@ public final class StreamSocket extends NetworkSocket {
     refuse(Errno.ECONNREFUSED);
   }
 
-  private void resetBothEnds() {
+  /** Returns the name of the node or client at the other end, or null if there is none. */
+  public @Nullable String peerName() {
+    return peer == null ? null : peer.owner().name();
+  }
+
+  /** Resets the connection at both ends at once, as a middlebox can. */
+  public void resetBothEnds() {
     reset();
     if (peer != null) {
       peer.reset();

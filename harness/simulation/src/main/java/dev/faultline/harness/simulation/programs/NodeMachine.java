@@ -3,6 +3,7 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -44,6 +45,9 @@ public interface NodeMachine {
 
   /** Returns warnings about how the simulated program differs from a real process. */
   List<String> differences();
+
+  /** Makes the programs that start from now on report their calls to {@code sites}. */
+  default void reportCallsTo(CallSites sites) {}
 
   /** Starts the program, which must not be running. */
   void start() throws IOException;

@@ -20,6 +20,8 @@ import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.sites.CallSites;
+import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Launch;
@@ -34,6 +36,8 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.Roles;
@@ -92,6 +96,7 @@ public final class ProgramCluster extends VirtualCluster {
   private final Map<String, Path> assertions = new LinkedHashMap<>();
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
   private final RandomGenerator power;
+  private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
   private @Nullable MemberChanges members;
   private @Nullable Upgrade upgrade;
   private SimulatorFaultRates settings;
@@ -155,6 +160,7 @@ public final class ProgramCluster extends VirtualCluster {
     public void start() throws IOException {
       if (!isOn()) {
         new ProgramOutput(scratch.path().resolve(addresses.node() + OUTPUT)).rotate();
+        machine.reportCallsTo(sites);
         machine.start();
         condition = NodeCondition.RUNNING;
       }
@@ -637,13 +643,56 @@ public final class ProgramCluster extends VirtualCluster {
     perform("cut the power of " + name, node.machine::losePower);
   }
 
+  // Failpoints.
+
+  private final class FailpointTargets implements CallSites.Nodes {
+
+    @Override
+    public boolean contains(String name) {
+      return nodes.containsKey(name);
+    }
+
+    @Override
+    public void freeze(String name) {
+      node(name).machine.pause();
+    }
+
+    @Override
+    public void crash(String name, boolean losesPower) {
+      if (losesPower) {
+        losePower(name);
+      } else {
+        var unused = kill(name);
+      }
+    }
+  }
+
+  @Override
+  public CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> targets) {
+    return sites.arm(id, failpoint, targets);
+  }
+
+  @Override
+  public void disarm(String id) {
+    sites.disarm(id);
+  }
+
+  @Override
+  public List<SiteCount> callSites() {
+    return sites.counts();
+  }
+
+  // Background faults.
+
   @Override
   public void startBackgroundFaults() {
+    sites.setCounting(true);
     become(surroundings.settings());
   }
 
   @Override
   public void stopMachineFaults() {
+    sites.setCounting(false);
     become(
         surroundings
             .settings()

@@ -129,6 +129,18 @@ public abstract class ProgramDisk {
     return faults.full();
   }
 
+  /** Notes that a failpoint has failed a call, after which the program may exit. */
+  public final void noteError() {
+    hasReturnedError = true;
+  }
+
+  /**
+   * See {@link CrashModel#interruptWrite}. {@code link} is the descriptor's entry in {@code /proc}.
+   */
+  public final void interruptWrite(Path link) throws IOException {
+    model.interruptWrite(link, random);
+  }
+
   // Random power losses.
 
   /** Counts an unsynced write. Many of them may trigger a power loss, for nodes that never sync. */

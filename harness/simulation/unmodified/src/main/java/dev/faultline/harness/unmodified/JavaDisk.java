@@ -109,7 +109,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     this.blackouts = blackouts;
   }
 
-  private static Path link(int descriptor) {
+  static Path link(int descriptor) {
     return PROC.resolve("fd").resolve(Integer.toString(descriptor));
   }
 
@@ -318,7 +318,24 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     }
   }
 
+  /** Undoes the end of the write that has just completed; see {@link CrashModel#interruptWrite}. */
+  void interruptWrite(FileDescriptor descriptor) throws IOException {
+    report(() -> interruptWrite(link(Jdk.number(descriptor))));
+  }
+
   // Syncs.
+
+  /** Drops the changes that an fsync would have made durable, as Linux does if it fails. */
+  void failSync(FileDescriptor descriptor) throws IOException {
+    report(() -> model().fail(syncOfFile(link(Jdk.number(descriptor)))));
+  }
+
+  /** Returns the first file of this disk that is mapped in a range of memory, or null. */
+  @Nullable Path mappedFile(long address, long length) throws IOException {
+    List<SharedMapping> mappings =
+        tracksWrites() ? mappings(PROC.resolve("maps"), address, length) : List.of();
+    return mappings.isEmpty() ? null : mappings.getFirst().file();
+  }
 
   /** Returns the number of fsyncs so far. */
   long syncs() {

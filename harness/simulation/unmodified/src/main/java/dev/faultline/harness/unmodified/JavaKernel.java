@@ -350,7 +350,12 @@ final class JavaKernel implements Kernel {
     if (to instanceof UdpSocket datagrams) {
       return send(datagrams, address, length, null);
     }
-    int count = to.write(ByteBuffer.wrap(NativeMemory.read(address, length)));
+    ByteBuffer data = ByteBuffer.wrap(NativeMemory.read(address, length));
+    JavaSiteMonitor sites = to.owner() instanceof JavaProcess process ? process.sites() : null;
+    int count =
+        sites != null && to instanceof StreamSocket socket
+            ? sites.send(socket, data)
+            : to.write(data);
     if (count < 0 && count != -Errno.EAGAIN) {
       throw new IOException(Errno.text(count));
     }

@@ -5,6 +5,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.programs.NodeMachine;
+import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
@@ -29,6 +30,7 @@ final class JavaMachine implements NodeMachine {
   private final JavaDisk disk;
   private @Nullable JavaProcess process;
   private @Nullable String missed;
+  private @Nullable CallSites sites;
 
   /**
    * Creates a machine without starting its program.
@@ -61,6 +63,11 @@ final class JavaMachine implements NodeMachine {
   }
 
   @Override
+  public void reportCallsTo(CallSites sites) {
+    this.sites = sites;
+  }
+
+  @Override
   public void start() throws IOException {
     JavaProcess begun =
         new JavaProcess(
@@ -71,6 +78,9 @@ final class JavaMachine implements NodeMachine {
             setup.log(),
             setup.clock(),
             code -> around.scheduler().post(() -> exited(code)));
+    if (sites != null) {
+      begun.reportCallsTo(sites);
+    }
     process = begun;
     disk.onProgramStart();
     JavaCommand installed = command;

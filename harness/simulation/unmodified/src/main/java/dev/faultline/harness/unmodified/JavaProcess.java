@@ -3,6 +3,7 @@ package dev.faultline.harness.unmodified;
 import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.kernel.Owner;
+import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.unmodified.hooks.FileHooks;
 import dev.faultline.harness.unmodified.hooks.Hooks;
@@ -30,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ForkJoinPool;
@@ -71,6 +73,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   private final Map<String, Object> settings = new LinkedHashMap<>();
   private final Path folder;
   private final @Nullable JavaDisk disk;
+  private @Nullable JavaSiteMonitor sites;
   private final SimulatedClock clock;
   private final PrintStream output;
   private final IntConsumer exited;
@@ -376,7 +379,16 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
 
   @Override
   public FileHooks.@Nullable Disk observingDisk() {
-    return disk == null || disk.isInModel() ? null : disk;
+    return disk == null || disk.isInModel() ? null : sites == null ? disk : sites;
+  }
+
+  /** Makes this process, which must have a disk, report its calls to {@code callSites}. */
+  void reportCallsTo(CallSites callSites) {
+    sites = new JavaSiteMonitor(this, Objects.requireNonNull(disk), callSites);
+  }
+
+  @Nullable JavaSiteMonitor sites() {
+    return sites;
   }
 
   @Override

@@ -15,6 +15,7 @@ import dev.faultline.harness.system.JavaSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.nemeses.plan.FailpointText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.annotation.Retention;
@@ -43,6 +44,12 @@ final class SimulatedProgram {
   /** What the command of a program has before its class, beside the usual. */
   @Retention(RetentionPolicy.RUNTIME)
   @interface Options {
+    String[] value();
+  }
+
+  /** The failpoints of a program. */
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface Failpoints {
     String[] value();
   }
 
@@ -165,6 +172,20 @@ final class SimulatedProgram {
         var cluster = simulator.create(nodes, around);
         made.set(cluster);
         cluster.startBackgroundFaults();
+        Failpoints failpoints = program.getAnnotation(Failpoints.class);
+        for (String text : failpoints == null ? new String[0] : failpoints.value()) {
+          FailpointText parsed = FailpointText.parse(text);
+          var _ =
+              cluster
+                  .arm(text, parsed.failpoint(), nodes)
+                  .thenAccept(hit ->
+                      scheduler.after(
+                          parsed.duration().toNanos(),
+                          () -> {
+                            cluster.disarm(text);
+                            cluster.start(hit.node());
+                          }));
+        }
         cluster.startAll();
         if (Supplier.class.isAssignableFrom(
             program)) { // It has a client too, which is asked twice.

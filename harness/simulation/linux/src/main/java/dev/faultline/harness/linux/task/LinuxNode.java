@@ -4,6 +4,7 @@ import dev.faultline.harness.linux.fs.FileSystemView;
 import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.simulation.kernel.Owner;
+import dev.faultline.harness.simulation.sites.CallSites;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -36,6 +37,7 @@ public final class LinuxNode implements Owner {
   private final List<LinuxThread> parked = new ArrayList<>();
   private final Refusals refusals;
   private final TimeStampCounter tsc;
+  private @Nullable CallSites callSites;
   private int lastPid;
   private int lastAddressSpace;
   private boolean hasBusyLoops;
@@ -104,6 +106,15 @@ public final class LinuxNode implements Owner {
 
   public WriteMonitor writeMonitor() {
     return writeMonitor;
+  }
+
+  /** Sets where the node's calls are counted, and its failpoints are found; null for nowhere. */
+  public void reportCallsTo(@Nullable CallSites sites) {
+    callSites = sites;
+  }
+
+  @Nullable CallSites callSites() {
+    return callSites;
   }
 
   TimeStampCounter tsc() {

@@ -41,7 +41,7 @@ public final class LinuxWorld implements AutoCloseable {
   private final SharedPage page;
   private final BusyLoopWatchdog watchdog = new BusyLoopWatchdog();
   private final TracerThread tracer = new TracerThread(watchdog::usedNanos);
-  private final SyscallTable calls;
+  private final SiteMonitor calls;
   private final ProcessLifecycle lifecycle;
   private final Futexes futexes;
   private final ThreadStacks stacks = new ThreadStacks();
@@ -71,7 +71,7 @@ public final class LinuxWorld implements AutoCloseable {
     this.emitsEvents = watch.observesThreads();
     this.threadTracer =
         watch instanceof Tracer observer ? new ThreadTracer(observer, stacks, scheduler) : null;
-    this.calls = calls;
+    this.calls = new SiteMonitor(calls);
     this.page = SharedPage.create(folder);
     this.lifecycle = new ProcessLifecycle(this, page);
     tracer.run(lifecycle::pinToCurrentCpu);
@@ -296,6 +296,9 @@ public final class LinuxWorld implements AutoCloseable {
     page.beginSlice(node.slot(), wallNanos, monotonicNanos, thread.process().idleEpollFd());
     if (thread.process().isGo()) {
       thread.process().goFastPath().publish(page.data(node.slot()));
+    }
+    if (SiteMonitor.needsAllSends(node)) {
+      disableFastPath(thread);
     }
     if (threadTracer != null) {
       threadTracer.beforeResume(thread, page.data(node.slot()));

@@ -113,6 +113,7 @@ public final class ProcessLifecycle {
           continue;
         }
         if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
+          var _ = SiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
           if (!ProcPath.intercept(thread)) {
             node.writeMonitor().run(thread);
           }

@@ -1,0 +1,272 @@
+package dev.faultline.harness.simulation.sites;
+
+import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.FailpointHit;
+import dev.faultline.nemeses.SiteCall;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the calls that a cluster's nodes make from each {@link CallSite}, and holds the armed
+ * failpoints. Counting takes no virtual time and draws no random numbers, so it does not change the
+ * run.
+ *
+ * <p>A simulator reports each call with {@link #onFileCall} or {@link #onSend} before it executes
+ * the call. If it gets a {@link Trigger}, it {@linkplain Trigger#fire fires} that with the
+ * failpoint's timing. Only one thread at a time may use this class.
+ */
+public final class CallSites {
+
+  /** The nodes on which failpoints act. */
+  public interface Nodes {
+
+    /** Returns whether {@code name} is a node, and not a client. */
+    boolean contains(String name);
+
+    /** Stops all threads of a node that is about to crash. Called by one of these threads. */
+    void freeze(String node);
+
+    /** Kills a node, or cuts its power. Called on the event loop. */
+    void crash(String node, boolean losesPower);
+  }
+
+  /** Sends are frequent and have few sites, so only one in this many has its stack taken. */
+  private static final int SEND_SAMPLING = 8;
+
+  /** A program that puts varying words into file names could otherwise exhaust the memory. */
+  private static final int MAX_STACKS = 10_000;
+
+  private record Key(String call, String target, List<StackFrame> stack) {}
+
+  /** A failpoint, from {@link #arm} to {@link #disarm}. */
+  private static final class Armed {
+    final Failpoint failpoint;
+    final CompletableFuture<FailpointHit> hit = new CompletableFuture<>();
+
+    /** The matching calls so far, for each node that it applies to. */
+    final Map<String, Integer> calls = new HashMap<>();
+
+    final Map<String, Boolean> matchesByName = new HashMap<>();
+    boolean hasFired;
+    boolean isDisarmed;
+    Runnable wake = () -> {};
+
+    Armed(Failpoint failpoint) {
+      this.failpoint = failpoint;
+    }
+  }
+
+  /** A site under its name, which is kept as text because it is needed for every call. */
+  private record Named(String name, SiteCount count) {}
+
+  private final Scheduler scheduler;
+  private final Nodes nodes;
+  private final Map<Key, Named> byStack = new HashMap<>();
+  private final Map<String, SiteCount> byName = new TreeMap<>();
+  private final Map<String, String> fileKinds = new HashMap<>();
+  private final Map<String, Armed> armed = new LinkedHashMap<>();
+  private boolean isCounting;
+  private long sends;
+
+  /** Creates an instance that ignores all calls until {@link #setCounting}. */
+  public CallSites(Scheduler scheduler, Nodes nodes) {
+    this.scheduler = scheduler;
+    this.nodes = nodes;
+  }
+
+  /** Starts or stops counting. Failpoints are triggered only in between. */
+  public void setCounting(boolean isCounting) {
+    this.isCounting = isCounting;
+  }
+
+  /** Returns whether calls must be reported. */
+  public boolean isCounting() {
+    return isCounting;
+  }
+
+  /** Returns the sites that have been reached, the rarest first. */
+  public List<SiteCount> counts() {
+    return byName.values().stream().sorted(Comparator.comparingLong(SiteCount::total)).toList();
+  }
+
+  // Failpoints.
+
+  /**
+   * Arms a failpoint on {@code targets}. The first of them to make the call triggers it.
+   *
+   * @return a stage that completes on the event loop once the failpoint has acted
+   */
+  public CompletionStage<FailpointHit> arm(String id, Failpoint failpoint, List<String> targets) {
+    Armed added = new Armed(failpoint);
+    targets.forEach(node -> added.calls.put(node, 0));
+    armed.put(id, added);
+    return added.hit;
+  }
+
+  /** Removes a failpoint, and releases the thread that it stalls. Idempotent. */
+  public void disarm(String id) {
+    Armed removed = armed.remove(id);
+    if (removed != null) {
+      removed.isDisarmed = true;
+      removed.wake.run();
+    }
+  }
+
+  /**
+   * Returns whether every send of {@code node} must be reported, because a failpoint counts them.
+   */
+  public boolean needsAllSends(String node) {
+    for (Armed each : armed.values()) {
+      if (!each.hasFired
+          && each.failpoint.site().call() == SiteCall.SEND
+          && each.calls.containsKey(node)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  // Calls.
+
+  /**
+   * Counts a call on a file, and returns the failpoint that it triggers, if any.
+   *
+   * @param file a path relative to the node's data directory
+   */
+  public @Nullable Trigger onFileCall(
+      String node, SiteCall call, Path file, List<StackFrame> stack) {
+    if (fileKinds.size() > MAX_STACKS) {
+      fileKinds.clear();
+    }
+    String kind = fileKinds.computeIfAbsent(file.toString(), unused -> CallSite.fileKind(file));
+    return onCall(node, new Key(call.word(), kind, stack), call, 1);
+  }
+
+  /** Like {@link #onFileCall}, for a write to a socket. Connections within a node do not count. */
+  public @Nullable Trigger onSend(
+      String node, StreamSocket socket, Supplier<List<StackFrame>> stack) {
+    String peer = socket.peerName();
+    int weight = needsAllSends(node) ? 1 : SEND_SAMPLING;
+    if (peer == null || peer.equals(node) || sends++ % weight != 0) {
+      return null;
+    }
+    String kind = nodes.contains(peer) ? "peer" : "client";
+    return onCall(node, new Key(SiteCall.SEND.word(), kind, stack.get()), SiteCall.SEND, weight);
+  }
+
+  private @Nullable Trigger onCall(String node, Key key, SiteCall call, long weight) {
+    Named site = byStack.get(key);
+    if (site == null) {
+      CallSite found = CallSite.of(call, key.target, key.stack);
+      String name = found.name().toString();
+      site = new Named(name, byName.getOrDefault(name, new SiteCount(found, new TreeMap<>())));
+      if (byStack.size() < MAX_STACKS) {
+        byName.put(name, site.count);
+        byStack.put(key, site);
+      }
+    }
+    site.count.calls().merge(node, weight, Long::sum);
+    return armed.isEmpty() ? null : trigger(node, site, key.stack);
+  }
+
+  private @Nullable Trigger trigger(String node, Named site, List<StackFrame> stack) {
+    CallSite here = new CallSite(site.count.site().name(), stack);
+    Trigger first = null;
+    for (Armed each : new ArrayList<>(armed.values())) {
+      if (!each.hasFired
+          && each.calls.containsKey(node)
+          && each.matchesByName.computeIfAbsent(
+              site.name, unused -> here.matches(each.failpoint.site()))
+          && each.calls.merge(node, 1, Integer::sum) >= each.failpoint.call()
+          && first == null) {
+        first = new Trigger(each, node, here);
+      }
+    }
+    return first;
+  }
+
+  /**
+   * A call that triggers a failpoint. If it is never fired, for example because the call fails or
+   * its node is killed, the next matching call triggers the failpoint instead.
+   */
+  public final class Trigger {
+
+    private final Armed armed;
+    private final String node;
+    private final CallSite site;
+
+    private Trigger(Armed armed, String node, CallSite site) {
+      this.armed = armed;
+      this.node = node;
+      this.site = site;
+    }
+
+    /** Returns the failpoint. */
+    public Failpoint failpoint() {
+      return armed.failpoint;
+    }
+
+    /**
+     * Lets the failpoint act. The caller must then fail the call if the action is an error, and
+     * block the thread while {@link #holdsThread}.
+     *
+     * @param wake called when the thread no longer has to block
+     * @return false if the failpoint has fired elsewhere or been disarmed, so that nothing happens
+     */
+    public boolean fire(Runnable wake) {
+      if (armed.hasFired || armed.isDisarmed || !isCounting) {
+        return false;
+      }
+      armed.hasFired = true;
+      if (armed.failpoint.action() == Failpoint.Action.STALL) {
+        armed.wake = wake;
+      }
+      if (crashes()) {
+        nodes.freeze(node);
+      }
+      scheduler.post(this::act);
+      return true;
+    }
+
+    private void act() {
+      if (crashes()) {
+        nodes.crash(node, armed.failpoint.action() == Failpoint.Action.POWER_LOSS);
+      }
+      armed.hit.complete(new FailpointHit(node, site.name(), site.summary()));
+    }
+
+    /** Returns whether the thread must block. A thread of a node that crashes blocks forever. */
+    public boolean holdsThread() {
+      return crashes() || (armed.failpoint.action() == Failpoint.Action.STALL && !armed.isDisarmed);
+    }
+
+    /** Returns whether the failpoint kills the process in a write, which may then be incomplete. */
+    public boolean interruptsWrite() {
+      return armed.failpoint.action() == Failpoint.Action.CRASH
+          && armed.failpoint.timing() == Failpoint.Timing.DURING
+          && site.name().call() == SiteCall.WRITE;
+    }
+
+    /** Returns whether the error of the call on a file is ENOSPC. Otherwise it is EIO. */
+    public boolean failsWithFullDisk() {
+      return site.name().call() == SiteCall.WRITE || site.name().call() == SiteCall.CREATE;
+    }
+
+    private boolean crashes() {
+      return armed.failpoint.action() == Failpoint.Action.CRASH
+          || armed.failpoint.action() == Failpoint.Action.POWER_LOSS;
+    }
+  }
+}

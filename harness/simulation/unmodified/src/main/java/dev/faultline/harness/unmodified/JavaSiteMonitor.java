@@ -1,0 +1,299 @@
+package dev.faultline.harness.unmodified;
+
+import dev.faultline.harness.simulation.kernel.StreamSocket;
+import dev.faultline.harness.simulation.sites.CallSites;
+import dev.faultline.harness.simulation.sites.CallSites.Trigger;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.harness.unmodified.hooks.FileHooks;
+import dev.faultline.harness.unmodified.hooks.Jdk;
+import dev.faultline.harness.unmodified.hooks.Statics;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.Failpoint.Timing;
+import dev.faultline.nemeses.SiteCall;
+import java.io.FileDescriptor;
+import java.io.IOException;
+import java.io.SyncFailedException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports the file operations and sends of a simulated Java process to its {@link CallSites}, and
+ * carries out failpoints. It wraps the process's disk, and runs on the thread that makes the call.
+ */
+final class JavaSiteMonitor implements FileHooks.Disk {
+
+  private static final String IO_ERROR = "Input/output error";
+
+  /** A failpoint that fires when the thread's current call has ended. */
+  private record Pending(Thread thread, Trigger trigger) {}
+
+  private final JavaProcess process;
+  private final JavaDisk disk;
+  private final CallSites sites;
+  private @Nullable Pending pending;
+
+  JavaSiteMonitor(JavaProcess process, JavaDisk disk, CallSites sites) {
+    this.process = process;
+    this.disk = disk;
+    this.sites = sites;
+  }
+
+  // The hooks. A failpoint acts before the disk's, because nothing may come between a report to the
+  // crash model and its change.
+
+  @Override
+  public void beforeWrite(FileDescriptor file, long position, long length) throws IOException {
+    begin(SiteCall.WRITE, file);
+    disk.beforeWrite(file, position, length);
+  }
+
+  @Override
+  public void beforeResize(FileDescriptor file, long size) throws IOException {
+    begin(SiteCall.RESIZE, file);
+    disk.beforeResize(file, size);
+  }
+
+  @Override
+  public void beforeCopy(int file) throws IOException {
+    disk.beforeCopy(file);
+  }
+
+  @Override
+  public void beforeMap(FileDescriptor file, long position, long length) throws IOException {
+    disk.beforeMap(file, position, length);
+  }
+
+  @Override
+  public void afterWrite(FileDescriptor file) throws IOException {
+    Trigger trigger = takePending();
+    boolean isDuring = trigger != null && trigger.failpoint().timing() == Timing.DURING;
+    if (trigger != null && isDuring && fire(trigger)) {
+      if (trigger.interruptsWrite()) {
+        disk.interruptWrite(file);
+      }
+      block(trigger);
+    }
+    disk.afterWrite(file);
+    if (trigger != null && !isDuring) {
+      fireAndBlock(trigger);
+    }
+  }
+
+  @Override
+  public void beforeOpen(String path, boolean creates, boolean truncates) throws IOException {
+    if (creates || truncates) {
+      begin(SiteCall.CREATE, path);
+    }
+    disk.beforeOpen(path, creates, truncates);
+  }
+
+  @Override
+  public void beforeCreate(String path) throws IOException {
+    begin(SiteCall.CREATE, path);
+    disk.beforeCreate(path);
+  }
+
+  @Override
+  public void beforeRemove(String path) throws IOException {
+    begin(SiteCall.UNLINK, path);
+    disk.beforeRemove(path);
+  }
+
+  @Override
+  public void beforeRename(String from, String to) throws IOException {
+    begin(SiteCall.RENAME, to);
+    disk.beforeRename(from, to);
+  }
+
+  @Override
+  public void afterChange(String path) {
+    end();
+    disk.afterChange(path);
+  }
+
+  @Override
+  public void sync(FileDescriptor file) throws IOException {
+    begin(SiteCall.FSYNC, file);
+    Trigger trigger = takePending();
+    if (trigger != null && trigger.failpoint().timing() == Timing.DURING) {
+      if (fireAndBlock(trigger)) {
+        disk.failSync(file);
+        throw error(trigger, "");
+      }
+      trigger = null;
+    }
+    disk.sync(file);
+    if (trigger != null && fireAndBlock(trigger)) {
+      throw error(trigger, "");
+    }
+  }
+
+  @Override
+  public void syncMemory(long address, long length) throws IOException {
+    int steps = suspendPreemption();
+    Path file = sites.isCounting() ? disk.mappedFile(address, length) : null;
+    Statics.steps = steps;
+    if (file != null) {
+      begin(SiteCall.FSYNC, file, "");
+    }
+    Trigger trigger = takePending();
+    disk.syncMemory(address, length);
+    if (trigger != null && fireAndBlock(trigger)) {
+      throw error(trigger, "");
+    }
+  }
+
+  /** Like {@link StreamSocket#write}, but a failpoint may fail or block the call. */
+  int send(StreamSocket socket, ByteBuffer data) {
+    end();
+    Trigger trigger = null;
+    if (sites.isCounting()) {
+      int steps = suspendPreemption();
+      trigger = sites.onSend(process.name(), socket, JavaStacks::current);
+      Statics.steps = steps;
+    }
+    boolean isBefore = trigger != null && trigger.failpoint().timing() == Timing.BEFORE;
+    if (trigger != null && isBefore && fireAndBlock(trigger)) {
+      socket.resetBothEnds(); // TCP never loses a part of a stream.
+    }
+    int count = socket.write(data);
+    if (trigger != null && !isBefore && count >= 0) {
+      fireAndBlock(trigger);
+    }
+    return count;
+  }
+
+  // Call sites.
+
+  private void begin(SiteCall call, FileDescriptor descriptor) throws IOException {
+    if (sites.isCounting() && descriptor.valid()) {
+      int steps = suspendPreemption();
+      Path file = Files.readSymbolicLink(JavaDisk.link(Jdk.number(descriptor)));
+      Statics.steps = steps;
+      begin(call, file, "");
+    }
+  }
+
+  private void begin(SiteCall call, String path) throws IOException {
+    if (sites.isCounting()) {
+      Path file;
+      int steps = suspendPreemption();
+      try {
+        file = JavaProcess.realPath(Path.of(path).toAbsolutePath(), /* followsLink= */ false);
+      } catch (IOException unused) {
+        return; // The call fails by itself.
+      } finally {
+        Statics.steps = steps;
+      }
+      begin(call, file, path);
+    }
+  }
+
+  /**
+   * Counts a call, and carries out a failpoint that acts before it. One that acts later is left
+   * {@link #pending}.
+   *
+   * @param path the path that the program passed; empty if it passed a descriptor
+   */
+  private void begin(SiteCall call, Path file, String path) throws IOException {
+    end(); // The JDK reports the end of only some calls.
+    if (!disk.model().contains(file)) {
+      return;
+    }
+    int steps = suspendPreemption();
+    List<StackFrame> stack = JavaStacks.current();
+    Trigger trigger =
+        sites.onFileCall(process.name(), call, disk.model().directory().relativize(file), stack);
+    Statics.steps = steps;
+    if (trigger == null) {
+      return;
+    }
+    if (trigger.failpoint().timing() != Timing.BEFORE) {
+      pending = new Pending(Thread.currentThread(), trigger);
+    } else if ((trigger.failpoint().action() != Action.ERROR || canThrow(call, stack))
+        && fireAndBlock(trigger)) {
+      throw error(trigger, path);
+    }
+  }
+
+  /** {@code File.delete} and {@code File.renameTo} return false instead, which a hook cannot. */
+  private static boolean canThrow(SiteCall call, List<StackFrame> stack) {
+    return call == SiteCall.CREATE
+        || stack.isEmpty()
+        || !stack.getFirst().function().startsWith("java.io.UnixFileSystem.");
+  }
+
+  /** Keeps the following work out of the thread's time slice. Returns the steps to restore. */
+  private static int suspendPreemption() {
+    int steps = Statics.steps;
+    Statics.steps = Integer.MAX_VALUE;
+    return steps;
+  }
+
+  // Failpoints.
+
+  private void end() {
+    Trigger trigger = takePending();
+    if (trigger != null) {
+      fireAndBlock(trigger);
+    }
+  }
+
+  private @Nullable Trigger takePending() {
+    Pending taken = pending;
+    if (taken == null || !taken.thread.equals(Thread.currentThread())) {
+      return null;
+    }
+    pending = null;
+    return taken.trigger;
+  }
+
+  /**
+   * Fires a failpoint and blocks for as long as it requires. Returns whether the call must fail.
+   */
+  private boolean fireAndBlock(Trigger trigger) {
+    if (!fire(trigger)) {
+      return false;
+    }
+    block(trigger);
+    return trigger.failpoint().action() == Action.ERROR;
+  }
+
+  private boolean fire(Trigger trigger) {
+    Thread thread = Thread.currentThread();
+    int steps = suspendPreemption();
+    boolean hasFired =
+        trigger.fire(() -> {
+          if (!process.isDead()) {
+            LockSupport.unpark(thread);
+          }
+        });
+    Statics.steps = steps;
+    return hasFired;
+  }
+
+  private static void block(Trigger trigger) {
+    boolean isInterrupted = false;
+    while (trigger.holdsThread()) {
+      isInterrupted |= Thread.interrupted(); // An interrupt does not end a system call on a file.
+      LockSupport.park();
+    }
+    if (isInterrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private IOException error(Trigger trigger, String path) {
+    disk.noteError();
+    String reason = trigger.failsWithFullDisk() ? FileHooks.NO_SPACE : IO_ERROR;
+    if (trigger.failpoint().site().call() == SiteCall.FSYNC) {
+      return new SyncFailedException(reason);
+    }
+    return path.isEmpty() ? new IOException(reason) : new FileSystemException(path, null, reason);
+  }
+}

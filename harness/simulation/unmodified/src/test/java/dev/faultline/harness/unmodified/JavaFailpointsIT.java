@@ -1,0 +1,65 @@
+package dev.faultline.harness.unmodified;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class JavaFailpointsIT {
+
+  @TempDir Path directory;
+
+  /** Appends records to a log and syncs each, and then renames the log. */
+  @SimulatedProgram.Failpoints({
+    "error before write:log.N:Appender.append call 2",
+    "error during fsync:log.N call 2",
+    "stall after fsync:log.N call 3 for 3s",
+    "crash after rename:done"
+  })
+  static final class Appender {
+
+    public static void main(String[] arguments) throws IOException {
+      Path log = Path.of(arguments[0], "log.1");
+      Path done = log.resolveSibling("done");
+      if (Files.exists(done)) {
+        System.out.println("restarted with " + Files.readString(done));
+        return;
+      }
+      try (FileOutputStream out = new FileOutputStream(log.toFile())) {
+        for (int record = 1; record <= 4; record++) {
+          long start = System.nanoTime();
+          try {
+            append(out, record);
+            System.out.println(record + ": " + (System.nanoTime() - start) / 1_000_000_000 + " s");
+          } catch (IOException e) {
+            System.out.println(record + ": " + e.getMessage());
+          }
+        }
+      }
+      Files.move(log, done, StandardCopyOption.ATOMIC_MOVE);
+      System.out.println("unreachable");
+    }
+
+    private static void append(FileOutputStream out, int record) throws IOException {
+      out.write('0' + record);
+      out.getFD().sync();
+    }
+  }
+
+  @Test
+  void callsFailStallAndCrashTheProcess() throws Exception {
+    assertThat(SimulatedProgram.run(Appender.class, 1, directory))
+        .containsExactly(
+            "1: 0 s",
+            "2: No space left on device",
+            "3: Input/output error",
+            "4: 3 s",
+            "restarted with 134",
+            "[exit code 0]");
+  }
+}

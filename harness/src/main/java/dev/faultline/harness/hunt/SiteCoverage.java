@@ -1,0 +1,158 @@
+package dev.faultline.harness.hunt;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.results.FaultDescription;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The call sites that a hunt's runs have reached, and the failpoints that have hit them. For each
+ * site it keeps one run that reached it, because a rare site may need that run's options, such as a
+ * maintenance operation. Not thread-safe.
+ */
+public final class SiteCoverage {
+
+  /**
+   * What is known about one site.
+   *
+   * @param runs how many runs reached it
+   * @param calls its calls in all runs
+   * @param hits the action and timing of each kind of failpoint that has hit it, as in {@code crash
+   *     after}
+   * @param attempts how many failpoints have been armed for it
+   * @param example the number of a run that reached it
+   * @param exampleCalls the most calls that one node made in that run
+   */
+  record Site(
+      long runs, long calls, List<String> hits, long attempts, long example, long exampleCalls) {
+
+    /** Returns the sum of both, with the example of {@code this}. */
+    private Site and(Site other) {
+      return new Site(
+          runs + other.runs,
+          calls + other.calls,
+          Stream.concat(hits.stream(), other.hits.stream()).distinct().sorted().toList(),
+          attempts + other.attempts,
+          example,
+          exampleCalls);
+    }
+  }
+
+  /** A run that is the example of some site. */
+  record Example(boolean valid, LinkedHashMap<ScenarioKey<?>, String> options) {
+
+    /** A run that has a finding would show it again, and an earlier failpoint adds noise. */
+    private int quality() {
+      return (valid ? 2 : 0) + (options.containsKey(FaultSettings.FAILPOINT) ? 0 : 1);
+    }
+  }
+
+  @JsonProperty private final SortedMap<String, Site> sites;
+  @JsonProperty private final SortedMap<Long, Example> examples;
+
+  /** Creates the coverage of a hunt without runs. */
+  public SiteCoverage() {
+    this(Map.of(), Map.of());
+  }
+
+  @JsonCreator
+  SiteCoverage(
+      @JsonProperty("sites") Map<String, Site> sites,
+      @JsonProperty("examples") Map<Long, Example> examples) {
+    this.sites = new TreeMap<>(sites);
+    this.examples = new TreeMap<>(examples);
+    this.sites.values().removeIf(site -> !examples.containsKey(site.example));
+  }
+
+  /** Adds a run. Regression runs and branches are left out, because they cannot be examples. */
+  void add(HuntedRun run) {
+    if (!run.isFresh() || run.run().sites().isEmpty()) {
+      return;
+    }
+    Example example =
+        new Example(run.run().verdict() instanceof Verdict.Valid, new LinkedHashMap<>(run.drawn()));
+    examples.put(run.number(), example);
+    for (SiteCount count : run.run().sites()) {
+      long most = Collections.max(count.calls().values());
+      merge(
+          count.site().name().toString(),
+          new Site(1, count.total(), List.of(), 0, run.number(), most));
+    }
+    for (FaultWindow window : FaultWindows.of(run.run().history()).windows()) {
+      if (window.fault().equals(StandardFault.FAILPOINT.word())) {
+        addFailpoint(window);
+      }
+    }
+    dropUnusedExamples();
+  }
+
+  /** The place of a failpoint begins with its timing, and ends with its site. */
+  private void addFailpoint(FaultWindow window) {
+    List<String> place = List.of(FaultDescription.place(window).split(" "));
+    List<String> hits =
+        window.effect() == FaultWindow.Effect.EFFECTIVE
+            ? List.of(FaultDescription.shape(window) + " " + place.getFirst())
+            : List.of();
+    sites.computeIfPresent(
+        place.getLast(), (name, site) -> site.and(new Site(0, 0, hits, 1, 0, 0)));
+  }
+
+  /** Adds the sites of another shard of the same hunt. */
+  void add(SiteCoverage other) {
+    examples.putAll(other.examples);
+    other.sites.forEach(this::merge);
+    dropUnusedExamples();
+  }
+
+  /** Keeps the better example, and the later of two equally good ones. */
+  private void merge(String name, Site added) {
+    sites.merge(
+        name,
+        added,
+        (known, unused) ->
+            example(added).quality() >= example(known).quality()
+                ? added.and(known)
+                : known.and(added));
+  }
+
+  private void dropUnusedExamples() {
+    examples.keySet().retainAll(sites.values().stream().map(Site::example).toList());
+  }
+
+  SortedMap<String, Site> sites() {
+    return Collections.unmodifiableSortedMap(sites);
+  }
+
+  Example example(Site site) {
+    return Objects.requireNonNull(examples.get(site.example));
+  }
+
+  /** Returns the number of sites that runs have reached. */
+  public int seen() {
+    return sites.size();
+  }
+
+  /** Returns the names of the sites that no failpoint has hit, the rarest first. */
+  public List<String> notHit() {
+    return sites.entrySet().stream()
+        .filter(site -> site.getValue().hits.isEmpty())
+        .sorted(Comparator.comparingLong(site -> site.getValue().calls))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+}

@@ -1,0 +1,171 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.hunt.SiteCoverage.Site;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.Failpoint.Timing;
+import dev.faultline.nemeses.SiteCall;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.plan.FailpointText;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.function.ToDoubleFunction;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * Aims failpoints at the call sites that a hunt has seen. A crash at a random time nearly always
+ * meets one of the few frequent sites, so this prefers sites that are rare and have not been tried.
+ *
+ * <p>An aimed run repeats the options of a run that reached the site, and adds {@code --failpoint}.
+ * Its command therefore reproduces it like any other.
+ *
+ * @param actions what the system should tolerate at a call on a file
+ * @param sendActions what it should tolerate at a send
+ */
+record SiteSearch(List<Action> actions, List<Action> sendActions) {
+
+  /** The first runs of a hunt only collect sites. */
+  private static final int COLLECTING_RUNS = 6;
+
+  /** The share of later runs that are aimed. The others find new scenarios, and so new sites. */
+  private static final double AIMED_SHARE = 0.4;
+
+  /** Runs take seconds, so each one tries several sites. */
+  private static final int FAILPOINTS_PER_RUN = 3;
+
+  private static final List<Duration> DOWNTIMES =
+      Stream.of(10, 200, 200, 1000).map(Duration::ofMillis).toList();
+  private static final List<Duration> STALLS =
+      Stream.of(300, 2000, 2000, 5000).map(Duration::ofMillis).toList();
+
+  /**
+   * Creates a search with the actions whose effects the system should tolerate. There are none if
+   * the user has chosen the faults.
+   */
+  static SiteSearch of(SearchSpace space) {
+    GivenOptions given = space.given();
+    List<Action> actions = new ArrayList<>();
+    List<Action> sendActions = new ArrayList<>();
+    if (Stream.of(FaultSettings.FAULTS, FaultSettings.PLAN, FaultSettings.FAILPOINT)
+        .anyMatch(key -> given.text(key).isPresent())) {
+      return new SiteSearch(actions, sendActions);
+    }
+    if (space.allows("pause")) {
+      actions.add(Action.STALL);
+    }
+    if (space.allows("kill")) {
+      actions.add(Action.CRASH);
+      if (!Scenario.resolve(given).world().spared().contains(SimulatorFault.FLICKER)) {
+        actions.add(Action.POWER_LOSS);
+      }
+    }
+    sendActions.addAll(actions);
+    if (space.allows("kill")) {
+      actions.add(Action.ERROR);
+    }
+    if (space.allows("reset")) {
+      sendActions.add(Action.ERROR);
+    }
+    return new SiteSearch(actions, sendActions);
+  }
+
+  /** Returns the options of run {@code number} if it is an aimed run. */
+  Optional<SequencedMap<ScenarioKey<?>, String>> aim(
+      long number, Seed seed, SiteCoverage coverage) {
+    RandomGenerator random = seed.fork("call sites").random();
+    if (number <= COLLECTING_RUNS || random.nextDouble() >= AIMED_SHARE) {
+      return Optional.empty();
+    }
+    List<Map.Entry<String, Site>> candidates = new ArrayList<>(coverage.sites().entrySet());
+    candidates.removeIf(site -> actionsAt(SitePattern.parse(site.getKey()).call()).isEmpty());
+    if (candidates.isEmpty()) {
+      return Optional.empty();
+    }
+    Map.Entry<String, Site> first = take(candidates, SiteSearch::priority, random);
+    Site site = first.getValue();
+    SequencedMap<ScenarioKey<?>, String> options =
+        new LinkedHashMap<>(coverage.example(site).options());
+    // A site may be reached only after a failpoint of the example, such as in the repair of a log.
+    List<String> failpoints = new ArrayList<>();
+    String earlier = options.remove(FaultSettings.FAILPOINT);
+    if (earlier != null && earlier.split(",").length <= FAILPOINTS_PER_RUN) {
+      failpoints.add(earlier);
+    }
+    failpoints.add(failpoint(first, random));
+    candidates.removeIf(other -> other.getValue().example() != site.example());
+    while (earlier == null && failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
+      failpoints.add(failpoint(take(candidates, SiteSearch::priority, random), random));
+    }
+    options.put(FaultSettings.FAILPOINT, String.join(", ", failpoints));
+    // The example's seed repeats its fault plan, which a site that is seldom reached may need.
+    boolean keepsSeed = site.runs() == 1 || random.nextBoolean();
+    options.putLast(
+        Scenario.SEED, keepsSeed ? options.getOrDefault(Scenario.SEED, "") : seed.toString());
+    return Optional.of(options);
+  }
+
+  /** Renames and syncs separate the states of a disk that recovery must handle. */
+  private static double priority(Map.Entry<String, Site> entry) {
+    Site site = entry.getValue();
+    double ofCall =
+        switch (SitePattern.parse(entry.getKey()).call()) {
+          case RENAME -> 8;
+          case FSYNC -> 4;
+          case WRITE, CREATE, UNLINK, RESIZE, SEND -> 1;
+        };
+    return ofCall / Math.sqrt(site.calls()) / Math.pow(1 + site.attempts(), 2);
+  }
+
+  private List<Action> actionsAt(SiteCall call) {
+    return call == SiteCall.SEND ? sendActions : actions;
+  }
+
+  /** Chooses a failpoint for a site, and prefers the kinds that have not hit it yet. */
+  private String failpoint(Map.Entry<String, Site> entry, RandomGenerator random) {
+    SitePattern name = SitePattern.parse(entry.getKey());
+    Site site = entry.getValue();
+    int call = 1 + random.nextInt(Math.clamp(site.exampleCalls(), 1, Integer.MAX_VALUE));
+    boolean takesTime = name.call() == SiteCall.WRITE || name.call() == SiteCall.FSYNC;
+    List<Failpoint> kinds = new ArrayList<>();
+    for (Action action : actionsAt(name.call())) {
+      for (Timing timing : Timing.values()) {
+        // A sync that fails midway drops data, which hardly any program can recover from.
+        if (action == Action.ERROR
+            ? timing == Timing.BEFORE
+            : timing != Timing.DURING || takesTime) {
+          kinds.add(new Failpoint(action, timing, name, call, /* isOptional= */ true));
+        }
+      }
+    }
+    Failpoint chosen =
+        take(
+            kinds,
+            kind ->
+                site.hits().contains(kind.action().word() + " " + kind.timing().word()) ? 1 : 10,
+            random);
+    Duration duration = RunDraft.one(chosen.action() == Action.STALL ? STALLS : DOWNTIMES, random);
+    return new FailpointText(chosen, "", Duration.ZERO, duration).toString();
+  }
+
+  /** Removes and returns a random element, with a probability in proportion to its weight. */
+  private static <T> T take(List<T> from, ToDoubleFunction<T> weight, RandomGenerator random) {
+    double left = random.nextDouble() * from.stream().mapToDouble(weight).sum();
+    int index = 0;
+    while (index < from.size() - 1 && (left -= weight.applyAsDouble(from.get(index))) >= 0) {
+      index++;
+    }
+    return from.remove(index);
+  }
+}

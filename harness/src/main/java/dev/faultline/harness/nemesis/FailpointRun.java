@@ -1,0 +1,145 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.checkers.faults.FaultWindow.Effect;
+import dev.faultline.harness.nemesis.Reconciler.Settled;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.FailpointHit;
+import dev.faultline.nemeses.fault.ActiveFault;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.Trigger;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The state machine of a failpoint. Its trigger arms it, and it stays armed until a node makes the
+ * call or the main phase ends. Its duration, and its window in the history, begin with that call.
+ *
+ * <p>A node whose disk has returned an error is restarted at the end, even if it has not exited.
+ * Many programs rightly refuse writes from then on, and leave the restart to an operator.
+ */
+final class FailpointRun implements Step {
+
+  private enum State {
+    WAITING,
+    ARMED,
+    ACTIVE,
+    HEALING,
+    ENDED
+  }
+
+  private final FaultStep step;
+  private final Failpoint failpoint;
+  private final PlanRunner runner;
+  private State state = State.WAITING;
+  private FaultRecord record;
+
+  /** The fault that keeps the node down, or null if the node needs no restart. */
+  private @Nullable ActiveFault kill;
+
+  FailpointRun(FaultStep step, Failpoint failpoint, PlanRunner runner) {
+    this.step = step;
+    this.failpoint = failpoint;
+    this.runner = runner;
+    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
+  }
+
+  @Override
+  public FaultRecord record() {
+    return record;
+  }
+
+  @Override
+  public boolean ended() {
+    return state == State.ENDED;
+  }
+
+  @Override
+  public void strike() {
+    if (state == State.WAITING) {
+      state = State.ARMED;
+      List<String> targets = step.fault().resolve(step.id(), runner.roles, null).targets();
+      var unused = runner.cluster.arm(step.id(), failpoint, targets).thenAccept(this::onHit);
+    }
+  }
+
+  private void onHit(FailpointHit hit) {
+    if (state != State.ARMED) {
+      return;
+    }
+    state = State.ACTIVE;
+    List<String> node = List.of(hit.node());
+    Fault fault = Fault.of(failpoint.at(hit.site()), node);
+    String stack = "in " + String.join(", called by ", hit.stack());
+    runner.log.started(new FaultRecord(step.id(), fault, node, Effect.PENDING, ""));
+    runner.log.placed(step.id());
+    record = new FaultRecord(step.id(), fault, node, Effect.EFFECTIVE, stack);
+    if (failpoint.needsRestart()) {
+      kill = new Fault(StandardFault.KILL, Target.ONE, node).resolve(step.id(), runner.roles, null);
+      runner.reconciler.add(
+          failpoint.action() == Failpoint.Action.ERROR
+              ? fault.resolve(step.id(), runner.roles, null).mayCrashTargets(true)
+              : kill,
+          this::reportErrors);
+    }
+    runner.schedule(step.duration(), this::heal);
+    runner.observed(new Trigger.FaultStarted(step.id()));
+  }
+
+  private void heal() {
+    if (state != State.ACTIVE) {
+      return;
+    }
+    state = State.HEALING;
+    runner.log.removing(step.id());
+    runner.cluster.disarm(step.id());
+    ActiveFault down = kill;
+    if (down == null) {
+      healed(Settled.WELL);
+    } else {
+      runner.reconciler.add(down, this::reportErrors);
+      runner.reconciler.remove(down, this::healed);
+    }
+  }
+
+  private void healed(Settled settled) {
+    reportErrors(settled);
+    settled.defects().forEach(runner.log::removalFailed);
+    runner.log.stopped(record);
+    runner.log.healed(step.id());
+    runner.observed(new Trigger.FaultStopped(step.id()));
+    end();
+  }
+
+  @Override
+  public void abort() {
+    switch (state) {
+      case WAITING -> {
+        record = record.with(Effect.SKIPPED, "the main phase ended before it began");
+        end();
+      }
+      case ARMED -> {
+        runner.cluster.disarm(step.id());
+        record =
+            record.with(
+                failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE,
+                "no node made the call");
+        runner.log.stopped(record);
+        end();
+      }
+      case ACTIVE -> heal();
+      case HEALING, ENDED -> {}
+    }
+  }
+
+  private void end() {
+    state = State.ENDED;
+    runner.finishIfAllEnded();
+  }
+
+  private void reportErrors(Settled settled) {
+    settled.errors().forEach(error -> runner.log.trouble(step.id() + ": " + error));
+  }
+}

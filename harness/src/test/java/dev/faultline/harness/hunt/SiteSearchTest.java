@@ -1,0 +1,153 @@
+package dev.faultline.harness.hunt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.sites.CallSite;
+import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.plan.FailpointText;
+import dev.faultline.results.campaign.Shard;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class SiteSearchTest {
+
+  private static final String LOG = "fsync:N.wal:run/save@aaaaaa";
+  private static final String DEFRAG = "rename:db:defrag@bbbbbb";
+  private static final SiteSearch SEARCH =
+      new SiteSearch(List.of(Action.CRASH, Action.STALL), List.of());
+
+  private final HuntRecord record = new HuntRecord();
+  private final SiteCoverage coverage = record.callSites();
+
+  /** Returns a run whose rate, which stands for its whole scenario, is 100 times its number. */
+  private static HuntedRun run(
+      long number, Verdict verdict, Map<String, Long> calls, String... hits) {
+    HistoryBuilder history = new HistoryBuilder();
+    for (String hit : hits) {
+      Json value =
+          new Json.Obj(Map.of("fault", Json.of("failpoint")))
+              .with("effect", Json.of("effective"))
+              .with("detail", Json.of("crash n1: after call 2 of " + hit));
+      history.append(
+          new Event(0, Event.NEMESIS, EventType.INFO, "stop", null, value, null, null, null));
+    }
+    SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
+    options.put(LoadSettings.RATE, Long.toString(100 * number));
+    options.put(Scenario.SEED, Long.toString(number));
+    List<SiteCount> sites =
+        calls.entrySet().stream()
+            .map(site ->
+                new SiteCount(
+                    new CallSite(SitePattern.parse(site.getKey()), List.of()),
+                    new TreeMap<>(Map.of("n1", site.getValue()))))
+            .toList();
+    return new HuntedRun(
+        number,
+        options,
+        new SimulatedRun(
+            history.build(),
+            List.of(),
+            verdict,
+            0,
+            0,
+            new TreeMap<>(),
+            new TreeMap<>(),
+            new TreeMap<>(),
+            Map.of(),
+            sites));
+  }
+
+  private static List<SequencedMap<ScenarioKey<?>, String>> aimed(
+      SiteSearch search, SiteCoverage at) {
+    return LongStream.range(100, 600)
+        .mapToObj(number -> search.aim(number, new Seed(number), at))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static List<FailpointText> failpoints(Map<ScenarioKey<?>, String> options) {
+    return Scenario.resolve(GivenOptions.ofOptions(options)).faults().failpoints();
+  }
+
+  @Test
+  void aRareSiteIsTriedFirstWithTheOptionsOfTheRunThatReachedIt() {
+    coverage.add(run(1, Verdict.valid(), Map.of(LOG, 500L, DEFRAG, 2L)));
+    coverage.add(run(2, Verdict.valid(), Map.of(LOG, 500L)));
+
+    var runs = aimed(SEARCH, coverage);
+    var atDefrag =
+        runs.stream()
+            .filter(
+                run -> Objects.requireNonNull(run.get(FaultSettings.FAILPOINT)).contains(DEFRAG))
+            .toList();
+
+    assertThat(runs).hasSizeBetween(150, 250);
+    assertThat(atDefrag).hasSizeGreaterThan(runs.size() * 9 / 10).hasSizeLessThan(runs.size());
+    assertThat(atDefrag)
+        .allSatisfy(run -> {
+          assertThat(run).containsEntry(LoadSettings.RATE, "100").containsEntry(Scenario.SEED, "1");
+          assertThat(failpoints(run).getFirst().failpoint().call()).isBetween(1, 2);
+          assertThat(failpoints(run).getFirst().failpoint().isOptional()).isTrue();
+        });
+    assertThat(runs.stream().flatMap(run -> failpoints(run).stream()))
+        .map(text -> text.failpoint().action())
+        .containsOnly(Action.CRASH, Action.STALL);
+  }
+
+  @Test
+  void aRunWithAFindingIsTheExampleOnlyIfThereIsNoOther() {
+    coverage.add(run(1, Verdict.valid(), Map.of(LOG, 5L)));
+    coverage.add(run(2, Verdict.invalid(), Map.of(LOG, 5L, DEFRAG, 1L)));
+
+    assertThat(coverage.sites().values()).map(SiteCoverage.Site::example).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void nothingIsAimedIfTheUserChoseTheFaults() {
+    coverage.add(run(1, Verdict.valid(), Map.of(LOG, 5L)));
+
+    assertThat(aimed(SiteSearch.of(SearchSpace.of(GivenOptions.NONE)), coverage)).isNotEmpty();
+    GivenOptions given = GivenOptions.NONE.with(FaultSettings.FAULTS, "partition");
+    assertThat(aimed(SiteSearch.of(SearchSpace.of(given)), coverage)).isEmpty();
+  }
+
+  @Test
+  void aResumedHuntContinuesWithTheSameSites(@TempDir Path directory) throws IOException {
+    coverage.add(run(1, Verdict.valid(), Map.of(LOG, 500L, DEFRAG, 2L)));
+    assertThat(coverage.notHit()).containsExactly(DEFRAG, LOG);
+    coverage.add(run(2, Verdict.valid(), Map.of(DEFRAG, 2L), DEFRAG));
+    new HuntFile(
+            new Seed(1), Optional.empty(), new LinkedHashMap<>(), Shard.WHOLE, record, new Corpus())
+        .write(directory);
+
+    SiteCoverage read = HuntFile.read(directory).record().callSites();
+
+    assertThat(read.seen()).isEqualTo(2);
+    assertThat(read.notHit()).containsExactly(LOG);
+    assertThat(aimed(SEARCH, read)).isEqualTo(aimed(SEARCH, coverage));
+  }
+}

@@ -1,0 +1,106 @@
+package dev.faultline.nemeses;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * A fault that happens once, at a system call of a simulated program.
+ *
+ * @param site the call sites whose calls count
+ * @param call which of these calls triggers the fault, from 1. Each node counts its own calls.
+ * @param isOptional whether a run that never makes the call may still be valid
+ */
+public record Failpoint(
+    Action action, Timing timing, SitePattern site, int call, boolean isOptional) {
+
+  /** What happens at the call. */
+  public enum Action {
+    /** The node's processes are killed. Their writes survive. */
+    CRASH,
+    /** The node's machine stops, and may lose unsynced writes. */
+    POWER_LOSS,
+    /** The call fails. */
+    ERROR,
+    /** The calling thread blocks, and the others continue. */
+    STALL;
+
+    /** Returns its name, as users write it. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+
+  /** When the action happens, relative to the call. */
+  public enum Timing {
+    BEFORE,
+    /** A sync has begun, or a write may be incomplete. Other calls are atomic, and have ended. */
+    DURING,
+    /** The call has succeeded, but the program has not seen its result. */
+    AFTER;
+
+    /** Returns its name, as users write it. */
+    public String word() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    /**
+     * Parses a {@link #word}.
+     *
+     * @throws PlanException if there is no such timing
+     */
+    public static Timing parse(String word) {
+      List<String> words = Arrays.stream(values()).map(Timing::word).toList();
+      if (!words.contains(word)) {
+        throw new PlanException(
+            "unknown timing '" + word + "'" + NearestName.hint(word, words),
+            "A failpoint acts before, during or after a call.");
+      }
+      return values()[words.indexOf(word)];
+    }
+  }
+
+  /**
+   * Creates a failpoint.
+   *
+   * @throws PlanException if the call is not positive, or no real system fails in this way
+   */
+  public Failpoint {
+    if (call < 1) {
+      throw new PlanException("call must be at least 1, but is " + call, "The first call is 1.");
+    }
+    if (!isPossible(action, timing, site.call())) {
+      throw new PlanException(
+          "a "
+              + site.call().word()
+              + " that fails has no effect, so it cannot fail "
+              + timing.word()
+              + " the call",
+          "Use 'error before'. Only an fsync can fail during or after the call.");
+    }
+  }
+
+  /** Returns whether {@code action} can happen with this timing at such a call. */
+  public static boolean isPossible(Action action, Timing timing, SiteCall call) {
+    return action != Action.ERROR || timing == Timing.BEFORE || call == SiteCall.FSYNC;
+  }
+
+  /** Returns whether the node is down afterwards, or may exit because its disk has failed. */
+  public boolean needsRestart() {
+    return switch (action) {
+      case CRASH, POWER_LOSS -> true;
+      case ERROR -> site.call() != SiteCall.SEND;
+      case STALL -> false;
+    };
+  }
+
+  /** Returns a copy that selects {@code other} sites. */
+  public Failpoint at(SitePattern other) {
+    return new Failpoint(action, timing, other, call, isOptional);
+  }
+
+  /** Describes the place, such as {@code after call 2 of fsync:db:defrag}. */
+  public String place() {
+    return timing.word() + " " + (call == 1 ? "" : "call " + call + " of ") + site;
+  }
+}

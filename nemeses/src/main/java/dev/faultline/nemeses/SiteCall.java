@@ -1,0 +1,30 @@
+package dev.faultline.nemeses;
+
+import java.util.Locale;
+
+/**
+ * The kinds of system call that have call sites. Variants of a call share one kind, so that the
+ * name of a site does not depend on the C library or the language.
+ */
+public enum SiteCall {
+  /** write(2) to a file, with its positional and vectored variants. */
+  WRITE,
+  /** fsync(2), fdatasync(2) and msync(2). */
+  FSYNC,
+  /** open(2) with O_CREAT or O_TRUNC, mkdir(2), link(2) and symlink(2). */
+  CREATE,
+  RENAME,
+  /** unlink(2) and rmdir(2). */
+  UNLINK,
+  /** ftruncate(2) and fallocate(2). */
+  RESIZE,
+  /** Any write to a TCP connection. */
+  SEND;
+
+  private final String word = name().toLowerCase(Locale.ROOT);
+
+  /** Returns its name, as users write it. */
+  public String word() {
+    return word;
+  }
+}

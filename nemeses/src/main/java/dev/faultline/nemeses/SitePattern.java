@@ -1,0 +1,95 @@
+package dev.faultline.nemeses;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Selects call sites, in the form {@code CALL[:TARGET[:FUNCTIONS][@HASH]]}. The name of a site,
+ * such as {@code rename:db:backend.defrag@3fa2c1}, is a pattern that selects only that site. In the
+ * target and in a function, {@code *} matches any text.
+ *
+ * @param target the kind of file or peer
+ * @param functions functions that must be on the stack, outermost first. Each may omit leading
+ *     parts of its qualified name.
+ * @param hash identifies the whole stack, in which case {@code functions} only describe it; empty
+ *     for any stack
+ */
+public record SitePattern(SiteCall call, String target, List<String> functions, String hash) {
+
+  private static final String ANY = "*";
+
+  private static final Pattern SYNTAX =
+      Pattern.compile("([^:@]+)(?::([\\w.*/+-]*)(?::([\\w.*/+:$-]*))?)?(?:@([0-9a-f]{6}))?");
+
+  public SitePattern {
+    functions = List.copyOf(functions);
+  }
+
+  /**
+   * Parses a pattern.
+   *
+   * @throws PlanException if it is malformed
+   */
+  public static SitePattern parse(String text) {
+    Matcher parts = SYNTAX.matcher(text);
+    if (!parts.matches()) {
+      throw new PlanException(
+          "'" + text + "' is not a call site",
+          "Write CALL:FILE:FUNCTION, such as fsync:db:defrag, or copy a name from a run's sites.txt.");
+    }
+    List<String> calls = Arrays.stream(SiteCall.values()).map(SiteCall::word).toList();
+    String call = parts.group(1);
+    if (!calls.contains(call)) {
+      throw new PlanException(
+          "unknown call '" + call + "'" + NearestName.hint(call, calls),
+          "The calls of a site are " + String.join(", ", calls) + ".");
+    }
+    String target = parts.group(2);
+    String functions = parts.group(3) == null ? "" : parts.group(3).replaceAll("::|\\$", ".");
+    return new SitePattern(
+        SiteCall.values()[calls.indexOf(call)],
+        target == null || target.isEmpty() ? ANY : target,
+        Arrays.stream(functions.split("/")).filter(each -> !each.isEmpty()).toList(),
+        parts.group(4) == null ? "" : parts.group(4));
+  }
+
+  /**
+   * Returns whether this pattern selects a site.
+   *
+   * @param name the site's name
+   * @param stack its functions, innermost first, with a dot between the parts of each name
+   */
+  public boolean matches(SitePattern name, List<String> stack) {
+    if (call != name.call || !name.target.matches(regex(target))) {
+      return false;
+    }
+    if (!hash.isEmpty()) {
+      return hash.equals(name.hash);
+    }
+    int found = 0;
+    for (String function : stack.reversed()) {
+      if (found < functions.size() && function.matches("(.*\\.)?" + regex(functions.get(found)))) {
+        found++;
+      }
+    }
+    return found == functions.size();
+  }
+
+  private static String regex(String glob) {
+    return Arrays.stream(glob.split("\\*", -1))
+        .map(Pattern::quote)
+        .collect(Collectors.joining(".*"));
+  }
+
+  /** Returns the text that {@link #parse} reads. */
+  @Override
+  public String toString() {
+    return call.word()
+        + (target.equals(ANY) && functions.isEmpty() ? "" : ":" + target)
+        + (functions.isEmpty() ? "" : ":" + String.join("/", functions))
+        + (hash.isEmpty() ? "" : "@" + hash);
+  }
+}

@@ -1,0 +1,119 @@
+package dev.faultline.nemeses.plan;
+
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.Role;
+import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.fault.Fault;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * A failpoint as it is written on the command line: {@code ACTION TIMING SITE [call N] [on NODE]
+ * [from TIME] [for TIME] [optional]}.
+ *
+ * @param node a node or a role; empty for whichever node makes the call first
+ * @param from when it is armed, since the start of the main phase
+ * @param duration how long the node stays down or the thread stalls; after an error, how long until
+ *     the node is restarted
+ */
+public record FailpointText(Failpoint failpoint, String node, Duration from, Duration duration) {
+
+  /** The duration of a failpoint that specifies none. */
+  public static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
+
+  private static final List<String> KEYWORDS = List.of("call", "on", "from", "for", "optional");
+  private static final String EXAMPLE =
+      "For example, write 'crash after fsync:db:defrag call 2 on n1 for 1s'.";
+
+  /**
+   * Parses a failpoint.
+   *
+   * @throws PlanException if it is malformed
+   */
+  public static FailpointText parse(String text) {
+    List<String> all = List.of(text.strip().split("\\s+"));
+    if (all.size() < 3) {
+      throw new PlanException("'" + text + "' needs an action, a timing and a call site", EXAMPLE);
+    }
+    int call = 1;
+    String node = "";
+    Duration from = Duration.ZERO;
+    Duration duration = DEFAULT_DURATION;
+    boolean isOptional = false;
+    for (Iterator<String> words = all.listIterator(3); words.hasNext(); ) {
+      String word = words.next();
+      switch (word) {
+        case "call" -> call = number(value(word, words));
+        case "on" -> node = value(word, words);
+        case "from" -> from = HumanDuration.parse(value(word, words));
+        case "for" -> duration = HumanDuration.parse(value(word, words));
+        case "optional" -> isOptional = true;
+        default ->
+            throw new PlanException(
+                "unknown word '" + word + "' in a failpoint" + NearestName.hint(word, KEYWORDS),
+                "The site may be followed by " + String.join(", ", KEYWORDS) + ".");
+      }
+    }
+    Failpoint failpoint =
+        new Failpoint(
+            action(all.get(0)),
+            Failpoint.Timing.parse(all.get(1)),
+            SitePattern.parse(all.get(2)),
+            call,
+            isOptional);
+    return new FailpointText(failpoint, node, from, duration);
+  }
+
+  private static Failpoint.Action action(String word) {
+    List<String> words =
+        Arrays.stream(Failpoint.Action.values()).map(Failpoint.Action::word).toList();
+    if (!words.contains(word)) {
+      throw new PlanException(
+          "unknown action '" + word + "'" + NearestName.hint(word, words),
+          "The actions of a failpoint are " + String.join(", ", words) + ".");
+    }
+    return Failpoint.Action.values()[words.indexOf(word)];
+  }
+
+  private static String value(String keyword, Iterator<String> words) {
+    if (!words.hasNext()) {
+      throw new PlanException("'" + keyword + "' needs a value", EXAMPLE);
+    }
+    return words.next();
+  }
+
+  private static int number(String word) {
+    if (!word.matches("\\d{1,9}")) {
+      throw new PlanException("'" + word + "' is not the number of a call", EXAMPLE);
+    }
+    return Integer.parseInt(word);
+  }
+
+  /** Returns the step of a plan that arms this failpoint in a cluster with the given roles. */
+  public FaultStep step(String id, Roles roles) {
+    List<String> nodes =
+        roles.named().stream()
+            .filter(role -> role.name().equals(node))
+            .map(Role::nodes)
+            .findFirst()
+            .orElse(node.isEmpty() ? List.of() : List.of(node));
+    return new FaultStep(id, new Trigger.At(from), duration, Fault.of(failpoint, nodes));
+  }
+
+  /** Returns the text that {@link #parse} reads. */
+  @Override
+  public String toString() {
+    return String.join(
+            " ", failpoint.action().word(), failpoint.timing().word(), failpoint.site().toString())
+        + (failpoint.call() == 1 ? "" : " call " + failpoint.call())
+        + (node.isEmpty() ? "" : " on " + node)
+        + (from.isZero() ? "" : " from " + HumanDuration.format(from))
+        + (duration.equals(DEFAULT_DURATION) ? "" : " for " + HumanDuration.format(duration))
+        + (failpoint.isOptional() ? " optional" : "");
+  }
+}
