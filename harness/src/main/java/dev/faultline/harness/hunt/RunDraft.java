@@ -77,6 +77,19 @@ final class RunDraft {
     pinned.add(key);
   }
 
+  /**
+   * Raises the node count to {@code least}, even if it is pinned, unless the user has set it.
+   *
+   * @return whether the run now has that many nodes
+   */
+  boolean requireNodes(int least) {
+    if (get(ClusterSettings.NODES).map(Integer::parseInt).orElse(least) >= least) {
+      return true;
+    }
+    options.put(ClusterSettings.NODES, Integer.toString(least));
+    return space.given().text(ClusterSettings.NODES).isEmpty();
+  }
+
   /** Sets the workload to one of {@code names} that the hunt may use, if there is any. */
   void chooseWorkload(RandomGenerator random, List<String> names) {
     List<String> usable = names.stream().filter(space.workloads()::containsKey).toList();

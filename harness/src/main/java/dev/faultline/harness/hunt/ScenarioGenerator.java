@@ -65,6 +65,8 @@ public final class ScenarioGenerator {
     List<Strategy> all = new ArrayList<>();
     all.add(new CommonOptions());
     all.add(space.variants());
+    all.add(DamagedMinority::fitNodes);
+    all.add(new DamagedMinority());
     if (space.isLinuxProgram()) {
       all.add(new Themes());
     }
@@ -188,7 +190,8 @@ public final class ScenarioGenerator {
   private static void changeMembers(RunDraft run) {
     if (run.random("members").nextInt(MEMBER_CHANGES_ONE_IN) == 0
         && !run.hasOneNode()
-        && run.get(FaultSettings.UNTIL).isEmpty()) {
+        && run.get(FaultSettings.UNTIL).isEmpty()
+        && run.addedFaults().stream().noneMatch(fault -> fault.startsWith(SearchSpace.CORRUPT))) {
       run.addFault(SearchSpace.MEMBER);
     }
   }
@@ -215,6 +218,7 @@ public final class ScenarioGenerator {
       faults = drawn.contains(SearchSpace.POWER_CUT) ? SearchSpace.POWER_CUT : FAULTS_OF_ONE_NODE;
     }
     return Stream.concat(Stream.of(space.allowedAmong(faults)), run.addedFaults().stream())
+        .filter(fault -> !fault.isEmpty())
         .collect(Collectors.joining(","));
   }
 

@@ -54,6 +54,7 @@ record SearchSpace(
       List.of("partition", "kill", "pause", "slow", "lossy", "reset", "disconnect");
 
   static final String MEMBER = "member";
+  static final String CORRUPT = "corrupt";
   static final String LEADER_DISK_STALL = "disk:stall-leader";
   static final String POWER_CUT = "disk:lost-writes";
 
@@ -222,7 +223,9 @@ record SearchSpace(
             .filter(fault -> !fault.isEmpty())
             .distinct()
             .collect(Collectors.joining(","));
-    return left.isEmpty() ? String.join(",", faults.values()) : left;
+    Map<String, String> all = new LinkedHashMap<>(faults);
+    all.remove(CORRUPT); // See DamagedMinority.
+    return left.isEmpty() ? String.join(",", all.values()) : left;
   }
 
   private String allowed(String fault) {

@@ -4,10 +4,12 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.Variants;
 import dev.faultline.harness.system.Variants.Setting;
@@ -37,18 +39,34 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
 
   /**
    * Returns the variants of the system of {@code scenario}, without the arguments that it sets.
+   * With an upgrade, both versions must accept a flag.
    *
    * @throws UserError if a variant is not a valid run option
    */
   static SystemVariants of(Scenario scenario) {
+    if (scenario.upgrade().target().isEmpty()) {
+      return of(scenario, Optional.empty());
+    }
+    try (RunSetup setup = RunSetup.of(scenario)) {
+      return of(scenario, setup.request().upgrade());
+    }
+  }
+
+  private static SystemVariants of(Scenario scenario, Optional<Upgrade> upgrade) {
     return RunSetup.ask(
         scenario,
         system -> {
           Map<String, Boolean> probed = new HashMap<>();
+          SystemOptions options = scenario.cluster().options();
+          Predicate<String> isAccepted =
+              flag ->
+                  accepts(system, options, flag)
+                      && upgrade.stream()
+                          .allMatch(next -> accepts(next.system(), next.options(), flag));
           return of(
               system.huntVariants(),
-              scenario.cluster().options().arguments(),
-              flag -> probed.computeIfAbsent(flag, unused -> accepts(system, scenario, flag)));
+              options.arguments(),
+              flag -> probed.computeIfAbsent(flag, isAccepted::test));
         });
   }
 
@@ -115,7 +133,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
   }
 
   /** Runs the program with {@code argument} and the system's probe, if that is a flag. */
-  private static boolean accepts(SystemUnderTest system, Scenario scenario, String argument) {
+  private static boolean accepts(SystemUnderTest system, SystemOptions options, String argument) {
     List<String> probe = system.huntVariants().probe();
     if (probe.isEmpty() || !argument.startsWith("-")) {
       return true;
@@ -123,10 +141,7 @@ record SystemVariants(List<Setting> settings, Optional<SnapshotRule> snapshotRul
     try {
       List<String> command = new ArrayList<>();
       command.add(
-          system
-              .process(FirstStart.nowhere(system, List.of("n1")), scenario.cluster().options())
-              .words()
-              .getFirst());
+          system.process(FirstStart.nowhere(system, List.of("n1")), options).words().getFirst());
       command.add(argument);
       command.addAll(probe);
       return new ExternalCommand(command, PROBE_TIMEOUT).run().exitCode() == 0;

@@ -4,7 +4,13 @@ import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.campaign.CampaignFile;
+import dev.faultline.harness.campaign.CampaignPlan;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.Kept;
@@ -15,7 +21,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +92,37 @@ class CampaignCommandTest {
     }
     assertThat(refused(SMALL, "--seeds", "0")).contains("between 1 and 100000");
     assertThat(refused(SMALL, "--at-once", "0")).contains("--at-once must be at least 1");
+  }
+
+  @Test
+  void onlyUpgradeEntriesAreUpgradedAndTheOthersRunTheNewVersion() throws IOException {
+    Files.writeString(
+        file,
+        """
+        name: release
+        system: etcd
+        seeds: 1
+        matrix:
+          - {name: plain, faults: none}
+          - {name: upgrade, upgrade-rollback: [mixed]}
+        """);
+    CampaignFile campaign = CampaignFile.read(file.toString());
+    Map<ScenarioKey<?>, String> options = new LinkedHashMap<>();
+    options.put(ClusterSettings.PROGRAM, "/bin/false");
+
+    CampaignPlan.Planned without = CampaignPlan.of(campaign, options, new Seed(1));
+    assertThat(without.cells()).hasSize(1);
+    assertThat(without.withoutUpgrade()).singleElement().asString().startsWith("upgrade");
+
+    options.put(UpgradeSettings.UPGRADE_TO, "/bin/true");
+    List<Cell> cells = CampaignPlan.of(campaign, options, new Seed(1)).cells();
+    assertThat(cells).hasSize(2);
+    assertThat(cells.getFirst().options())
+        .containsEntry("program", "/bin/true")
+        .doesNotContainKey("upgrade-to");
+    assertThat(cells.getLast().options())
+        .containsEntry("program", "/bin/false")
+        .containsEntry("upgrade-to", "/bin/true");
   }
 
   @Test

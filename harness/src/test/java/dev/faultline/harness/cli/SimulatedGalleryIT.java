@@ -97,6 +97,22 @@ class SimulatedGalleryIT {
 
   @Tag("nightly")
   @Test
+  void aSeedRepeatsAnUpgradeAndTheDamageToFiles() throws Exception {
+    assumeTrue(Files.exists(Path.of("/usr/bin/etcd")), "etcd is not installed");
+    Path next = Files.copy(Path.of("/usr/bin/etcd"), directory.resolve("etcd"));
+    List<Path> histories = new ArrayList<>();
+    for (String run : List.of("first", "second")) {
+      ProcessBuilder one = simulation(directory.resolve(run), "etcd", "corrupt:bit-flip", "6s");
+      one.command().addAll(List.of("--upgrade-to=" + next, "--corrupt-files=*.wal"));
+      one.command().addAll(List.of("--nodes=3", "--rate=20"));
+      histories.add(history(directory.resolve(run), "etcd", one.start()));
+    }
+    assertThat(histories.get(1)).hasSameBinaryContentAs(histories.get(0));
+    assertThat(histories.get(0)).content().contains("\"upgraded\":true", "\"file\":\"member/wal/");
+  }
+
+  @Tag("nightly")
+  @Test
   void aSeedRepeatsTestCommandsToo() throws Exception {
     for (String program : List.of("etcd", "etcdctl", "curl")) {
       assumeTrue(Files.exists(Path.of("/usr/bin", program)), "there is no " + program);

@@ -37,6 +37,7 @@ class ScenarioGeneratorTest {
     return List.of(
         Map.of(),
         Map.of("nodes", "1"),
+        Map.of("faults", "corrupt"),
         Map.of("concurrency", "1"),
         Map.of("election", "300ms"),
         Map.of("heartbeat", "900ms"),
@@ -100,6 +101,24 @@ class ScenarioGeneratorTest {
             List.of(),
             List.of(SimulatorFault.ABSENCE),
             List.of(SimulatorFault.ABSENCE, SimulatorFault.BLACKOUT));
+  }
+
+  @Test
+  void corruptionIsChosenOnlyIfTheSystemFileListsIt(@TempDir Path directory) throws Exception {
+    assertThat(drawnFor(directory, "{nodes: 3}")).noneMatch(ScenarioGeneratorTest::corrupts);
+    assertThat(drawnFor(directory, "{nodes: 1, faults: [kill, corrupt]}"))
+        .noneMatch(ScenarioGeneratorTest::corrupts);
+    assertThat(drawnFor(directory, "{nodes: 3, faults: ['corrupt:truncate']}"))
+        .allMatch(ScenarioGeneratorTest::corrupts);
+    assertThat(drawnFor(directory, "{faults: [kill, corrupt]}\nvariants: {nodes: [1, 3]}"))
+        .filteredOn(ScenarioGeneratorTest::corrupts)
+        .hasSizeBetween(DRAWS / 8, DRAWS / 2)
+        .allMatch(scenario -> scenario.cluster().nodes() == 3);
+  }
+
+  private static boolean corrupts(Scenario scenario) {
+    return scenario.faults().kinds().stream()
+        .anyMatch(spec -> spec.kind().word().equals("corrupt"));
   }
 
   private static List<Scenario> drawnFor(Path directory, String run) throws Exception {

@@ -1,0 +1,41 @@
+package dev.faultline.harness.hunt;
+
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.UpgradeSettings;
+import dev.faultline.nemeses.plan.UpgradePlan.Rollback;
+import java.util.Objects;
+
+/**
+ * Adds the fault {@code corrupt} to some runs of a system whose file lists it among its faults.
+ * Other systems never get it unasked, because few of them checksum all their files.
+ */
+final class DamagedMinority implements Strategy {
+
+  private static final int ONE_IN = 4;
+
+  /** The smallest cluster that has a minority. */
+  private static final int MIN_NODES = 3;
+
+  @Override
+  public void apply(RunDraft run) {
+    SearchSpace space = run.space();
+    if (run.choosesFaults()
+        && space.faults().containsKey(SearchSpace.CORRUPT)
+        && (space.faults().size() == 1 || run.random("corruption").nextInt(ONE_IN) == 0)
+        && run.requireNodes(MIN_NODES)) {
+      run.addFault(Objects.requireNonNull(space.faults().get(SearchSpace.CORRUPT)));
+    }
+  }
+
+  /**
+   * Enlarges a cluster that is too small for the corruption or rollback that the user asked for.
+   */
+  static void fitNodes(RunDraft run) {
+    GivenOptions given = run.space().given();
+    if (given.text(FaultSettings.FAULTS).orElse("").contains(SearchSpace.CORRUPT)
+        || given.text(UpgradeSettings.ROLLBACK).orElse("").equals(Rollback.MIXED.word())) {
+      run.requireNodes(MIN_NODES);
+    }
+  }
+}
