@@ -8,16 +8,19 @@ import dev.faultline.nemeses.Link;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The network between simulated processes. As in a local cluster of real processes, all of them use
- * the loopback address with different ports. The link between two nodes that a connection uses is
- * therefore determined by the owners of the connecting and the listening socket.
+ * The network between simulated processes. They reach each other at the address of a {@link Host},
+ * or at the loopback address with different ports, as in a local cluster of real processes. The
+ * owners of the connecting and the listening socket determine which link a connection uses.
  */
 public final class LoopbackNetwork {
 
@@ -31,6 +34,7 @@ public final class LoopbackNetwork {
   private final SocketPaths paths = new SocketPaths();
   private final Set<String> unplugged = new LinkedHashSet<>();
   private @Nullable SocketTracer tracer;
+  private final Map<String, Host> hosts = new LinkedHashMap<>();
 
   /**
    * Creates a network with no sockets.
@@ -90,6 +94,43 @@ public final class LoopbackNetwork {
     streams.of(owner).forEach(StreamSocket::abort);
   }
 
+  // Hosts.
+
+  /** Gives a node a host of its own. The node must not have any sockets yet. */
+  public void addHost(Host host) {
+    hosts.put(host.name(), host);
+  }
+
+  /** Returns all hosts, in the order in which they were added. */
+  public List<Host> hosts() {
+    return List.copyOf(hosts.values());
+  }
+
+  /** Returns the host on which {@code owner} runs, or null if it has none of its own. */
+  public @Nullable Host hostOf(Owner owner) {
+    return hosts.get(owner.name());
+  }
+
+  /** Returns the host name that {@code owner} sees. */
+  public String hostName(Owner owner) {
+    return hostOf(owner) == null ? "localhost" : owner.name();
+  }
+
+  /** Returns the host that has {@code address}, or null. */
+  @Nullable Host hostAt(InetAddress address) {
+    for (Host each : hosts.values()) {
+      if (each.address().equals(address)) {
+        return each;
+      }
+    }
+    return null;
+  }
+
+  /** Returns whether {@code address} is a loopback or wildcard address, or that of a host. */
+  public boolean isReachable(InetAddress address) {
+    return address.isAnyLocalAddress() || address.isLoopbackAddress() || hostAt(address) != null;
+  }
+
   // Links.
 
   public void unplug(String node, boolean out) {
@@ -133,10 +174,5 @@ public final class LoopbackNetwork {
     } else if (!isCutOff(link) && !links.loses(link)) {
       links.send(link.from(), link.to(), UdpSocket.class, sizeBytes, arrival);
     }
-  }
-
-  /** Returns whether {@code host} is a loopback or wildcard address. No other host is reachable. */
-  static boolean isLocal(InetAddress host) {
-    return host.isAnyLocalAddress() || host.isLoopbackAddress();
   }
 }

@@ -50,6 +50,7 @@ public abstract class NetworkSocket extends Descriptor {
   private static final byte[] LOCAL_IPV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 
   final LoopbackNetwork network;
+  private final @Nullable Host host;
   private final boolean isIpv6;
   private final Map<String, Integer> options = new LinkedHashMap<>();
   private InetSocketAddress local;
@@ -58,6 +59,7 @@ public abstract class NetworkSocket extends Descriptor {
   NetworkSocket(LoopbackNetwork network, Owner owner, boolean isIpv6) {
     super(owner);
     this.network = network;
+    this.host = network.hostOf(owner);
     this.isIpv6 = isIpv6;
     this.local = new InetSocketAddress(any(), 0);
   }
@@ -97,6 +99,16 @@ public abstract class NetworkSocket extends Descriptor {
    * Returns and clears the pending error, or returns 0 if there is none. See SO_ERROR in socket(7).
    */
   public abstract int takeError();
+
+  /** Returns the host whose port space this socket uses, or null for the shared one. */
+  final @Nullable Host host() {
+    return host;
+  }
+
+  /** Returns whether this socket is on a host whose loopback address others cannot reach. */
+  final boolean hasPrivateLoopback() {
+    return host != null && !host.isForwarded();
+  }
 
   public final boolean isIpv6() {
     return isIpv6;
@@ -186,8 +198,8 @@ public abstract class NetworkSocket extends Descriptor {
     return 0;
   }
 
-  boolean canBindTo(InetAddress host) {
-    return host.isLoopbackAddress();
+  boolean canBindTo(InetAddress address) {
+    return address.isLoopbackAddress() || (host != null && host.address().equals(address));
   }
 
   /** Reserves a port in the protocol's port table. Returns the port or a negative errno. */
@@ -209,16 +221,26 @@ public abstract class NetworkSocket extends Descriptor {
                 ? InetAddress.getLoopbackAddress()
                 : to.getAddress());
     if (local.getAddress().isAnyLocalAddress()) {
-      local = new InetSocketAddress(from(host), local.getPort());
+      local = new InetSocketAddress(sourceFor(host), local.getPort());
     }
     return new InetSocketAddress(host, to.getPort());
   }
 
   /**
-   * Returns the source address for traffic to {@code host}: the loopback address of the same
-   * family.
+   * Returns the source address for traffic to {@code destination}, unless the socket is bound to
+   * one.
    */
-  static InetAddress from(InetAddress host) {
+  final InetAddress sourceFor(InetAddress destination) {
+    boolean usesHostAddress =
+        destination instanceof Inet4Address
+            && !destination.isLoopbackAddress()
+            && !destination.isAnyLocalAddress()
+            && (!destination.isMulticastAddress() || hasPrivateLoopback());
+    return host != null && usesHostAddress ? host.address() : loopbackLike(destination);
+  }
+
+  /** Returns the loopback address of the same family as {@code host}. */
+  static InetAddress loopbackLike(InetAddress host) {
     return address(host.getAddress().length == 4 ? LOCAL_IPV4 : LOCAL_IPV6);
   }
 }

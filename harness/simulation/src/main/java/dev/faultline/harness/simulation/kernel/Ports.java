@@ -1,18 +1,29 @@
 package dev.faultline.harness.simulation.kernel;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
-/** The table of bound ports and their sockets for one protocol. */
+/**
+ * The table of bound ports and their sockets for one protocol. Each {@link Host} has its own port
+ * space, but an ephemeral port is unique across all of them.
+ */
 public final class Ports<S extends NetworkSocket> {
 
   private static final int FIRST = 40_000;
   private static final int LAST = 65_535;
 
   private final Map<Integer, List<S>> bound = new LinkedHashMap<>();
+
+  /** The addresses that each host has ever bound with a fixed port, by the host's name. */
+  private final SetMultimap<String, InetSocketAddress> everBound = LinkedHashMultimap.create();
+
   private int last = FIRST;
 
   /** Returns the next unused ephemeral port, or 0 if all are in use. */
@@ -34,8 +45,13 @@ public final class Ports<S extends NetworkSocket> {
    */
   int bind(S socket, InetAddress host, int port) {
     int own = port == 0 ? free() : port;
-    if (own == 0 || at(host, own).stream().anyMatch(other -> !other.canSharePortWith(socket))) {
+    if (own == 0
+        || onSameHost(socket, host, own).stream()
+            .anyMatch(other -> !other.canSharePortWith(socket))) {
       return -Errno.EADDRINUSE;
+    }
+    if (port != 0 && socket.host() != null) {
+      everBound.put(socket.owner().name(), new InetSocketAddress(host, port));
     }
     add(socket, own);
     return own;
@@ -55,6 +71,52 @@ public final class Ports<S extends NetworkSocket> {
     return bound.getOrDefault(port, List.of()).stream()
         .filter(socket -> socket.isAt(host))
         .toList();
+  }
+
+  /** Like {@link #at(InetAddress, int)}, within the port space of {@code socket}. */
+  List<S> onSameHost(S socket, InetAddress address, int port) {
+    return at(address, port).stream()
+        .filter(other -> Objects.equals(other.host(), socket.host()))
+        .toList();
+  }
+
+  /**
+   * Returns the sockets that unicast traffic from {@code sender} to {@code to} reaches, oldest
+   * first.
+   *
+   * <p>At a host's address, clients also reach sockets that listen only on its loopback address, as
+   * through a tunnel. So do other nodes if the host is forwarded.
+   *
+   * <p>A loopback address leads to the sender's own host if that has ever bound the port, so that a
+   * node whose server is down does not talk to another node's. Otherwise it also leads to forwarded
+   * hosts and to the shared port space.
+   */
+  List<S> reachable(S sender, InetSocketAddress to) {
+    InetAddress address = to.getAddress();
+    int port = to.getPort();
+    Host source = sender.host();
+    Host target = sender.network.hostAt(address);
+    if (target != null) {
+      boolean isTunnel = source == null || target.isForwarded();
+      InetAddress loopback = NetworkSocket.loopbackLike(address);
+      return at(port).stream()
+          .filter(each -> target.equals(each.host()))
+          .filter(each -> each.isAt(address) || (isTunnel && each.isAt(loopback)))
+          .toList();
+    }
+    if (source != null && hasEverBound(source, to)) {
+      return onSameHost(sender, address, port);
+    }
+    return at(address, port).stream()
+        .filter(each -> !each.hasPrivateLoopback() || Objects.equals(each.host(), source))
+        .toList();
+  }
+
+  private boolean hasEverBound(Host host, InetSocketAddress to) {
+    return everBound.get(host.name()).stream()
+        .anyMatch(each ->
+            each.equals(to)
+                || (each.getPort() == to.getPort() && each.getAddress().isAnyLocalAddress()));
   }
 
   /** Returns the sockets bound to {@code port} on any address. */

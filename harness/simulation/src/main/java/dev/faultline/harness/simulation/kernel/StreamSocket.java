@@ -131,7 +131,7 @@ public final class StreamSocket extends NetworkSocket {
   private @Nullable StreamSocket listener() {
     InetSocketAddress to = Objects.requireNonNull(remote());
     List<StreamSocket> all =
-        ports.at(to.getAddress(), to.getPort()).stream().filter(StreamSocket::isListening).toList();
+        ports.reachable(this, to).stream().filter(StreamSocket::isListening).toList();
     return all.isEmpty() ? null : all.get(local().getPort() % all.size());
   }
 
@@ -177,7 +177,7 @@ public final class StreamSocket extends NetworkSocket {
       return -Errno.EADDRINUSE;
     }
     boolean isTaken =
-        ports.at(local().getAddress(), local().getPort()).stream()
+        ports.onSameHost(this, local().getAddress(), local().getPort()).stream()
             .anyMatch(
                 other -> other != this && other.isListening() && !other.canSharePortWith(this));
     if (isTaken) {
@@ -232,7 +232,7 @@ public final class StreamSocket extends NetworkSocket {
     if (state != State.NEW) {
       return state == State.DIALLING ? -Errno.EALREADY : finishConnecting();
     }
-    if (!LoopbackNetwork.isLocal(to.getAddress())) {
+    if (!network.isReachable(to.getAddress())) {
       return -Errno.EHOSTUNREACH;
     }
     if (!bindIfUnbound()) {

@@ -88,7 +88,8 @@ public final class UdpSocket extends NetworkSocket {
       return -Errno.EAGAIN;
     }
     before = local();
-    if (!LoopbackNetwork.isLocal(to.getAddress())) {
+    // Programs find their own address by connecting to an outside one, which sends nothing.
+    if (!network.isReachable(to.getAddress()) && !hasPrivateLoopback()) {
       return -Errno.EHOSTUNREACH;
     }
     setRemote(reach(to));
@@ -154,11 +155,10 @@ public final class UdpSocket extends NetworkSocket {
       return -Errno.EAGAIN;
     }
     InetAddress host = target.getAddress();
-    if (!host.isMulticastAddress() && !LoopbackNetwork.isLocal(host)) {
+    if (!host.isMulticastAddress() && !network.isReachable(host)) {
       return -Errno.EHOSTUNREACH;
     }
-    InetAddress own = local().getAddress();
-    InetAddress from = own.isLoopbackAddress() ? own : from(host);
+    InetAddress from = sourceOfDatagram(target);
     Datagram sent =
         new Datagram(new InetSocketAddress(from, local().getPort()), Bytes.take(data, length));
     if (host.isMulticastAddress()) {
@@ -187,7 +187,7 @@ public final class UdpSocket extends NetworkSocket {
    */
   private @Nullable UdpSocket receiver(InetSocketAddress at, InetSocketAddress from) {
     UdpSocket found = null;
-    for (UdpSocket each : network.datagrams().at(at.getAddress(), at.getPort())) {
+    for (UdpSocket each : network.datagrams().reachable(this, at)) {
       if (from.equals(each.remote())) {
         return each;
       }
@@ -196,6 +196,22 @@ public final class UdpSocket extends NetworkSocket {
       }
     }
     return found;
+  }
+
+  private InetAddress sourceOfDatagram(InetSocketAddress to) {
+    InetAddress bound = local().getAddress();
+    Host host = host();
+    boolean repliesToClient = // The client expects the reply from the address that it used.
+        to.getAddress().isLoopbackAddress()
+            && hasPrivateLoopback()
+            && network.datagrams().reachable(this, to).stream()
+                .anyMatch(each -> each.host() == null);
+    if (host != null && repliesToClient) {
+      return host.address();
+    }
+    return bound.isAnyLocalAddress() || bound.isMulticastAddress()
+        ? sourceFor(to.getAddress())
+        : bound;
   }
 
   private void sendTo(UdpSocket to, Datagram sent) {

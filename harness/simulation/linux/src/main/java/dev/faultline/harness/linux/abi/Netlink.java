@@ -22,9 +22,12 @@ public final class Netlink {
 
   // Interface flags and hardware type.
   public static final int IFF_UP = 1;
+  public static final int IFF_BROADCAST = 2;
   public static final int IFF_LOOPBACK = 8;
   public static final int IFF_RUNNING = 0x40;
+  public static final int IFF_MULTICAST = 0x1000;
   public static final int IFF_LOWER_UP = 0x10000;
+  public static final short ARPHRD_ETHER = 1;
   public static final short ARPHRD_LOOPBACK = 772;
 
   // Size of struct sockaddr_nl.
@@ -59,6 +62,7 @@ public final class Netlink {
   public static final int IFA_LOCAL = 2;
   public static final int IFA_LABEL = 3;
   public static final int IFA_F_PERMANENT = 0x80;
+  public static final int RT_SCOPE_UNIVERSE = 0;
   public static final int RT_SCOPE_HOST = 254;
 
   private Netlink() {}

@@ -9,6 +9,7 @@ import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -20,11 +21,13 @@ import org.jspecify.annotations.Nullable;
 public final class NetlinkSocket extends Descriptor {
 
   private final int portId;
+  private final NetworkInterfaces interfaces;
   private final Queue<byte[]> replies = new ArrayDeque<>();
 
-  public NetlinkSocket(LinuxProcess portId) {
-    super(portId.node());
-    this.portId = portId.pid();
+  public NetlinkSocket(LinuxProcess process, LoopbackNetwork network) {
+    super(process.node());
+    this.portId = process.pid();
+    this.interfaces = new NetworkInterfaces(network.hostOf(process.node()));
   }
 
   /** Returns a {@code struct sockaddr_nl}. The kernel's port id is 0. */
@@ -54,7 +57,7 @@ public final class NetlinkSocket extends Descriptor {
   @Override
   public int write(ByteBuffer from) {
     int length = from.remaining();
-    replies.addAll(NetworkInterfaces.replies(from, portId));
+    replies.addAll(interfaces.replies(from, portId));
     from.position(from.limit());
     changed(POLLIN);
     return length;

@@ -1,12 +1,15 @@
 package dev.faultline.harness.linux.net;
 
+import static dev.faultline.harness.linux.abi.Netlink.ARPHRD_ETHER;
 import static dev.faultline.harness.linux.abi.Netlink.ARPHRD_LOOPBACK;
 import static dev.faultline.harness.linux.abi.Netlink.IFA_ADDRESS;
 import static dev.faultline.harness.linux.abi.Netlink.IFA_F_PERMANENT;
 import static dev.faultline.harness.linux.abi.Netlink.IFA_LABEL;
 import static dev.faultline.harness.linux.abi.Netlink.IFA_LOCAL;
+import static dev.faultline.harness.linux.abi.Netlink.IFF_BROADCAST;
 import static dev.faultline.harness.linux.abi.Netlink.IFF_LOOPBACK;
 import static dev.faultline.harness.linux.abi.Netlink.IFF_LOWER_UP;
+import static dev.faultline.harness.linux.abi.Netlink.IFF_MULTICAST;
 import static dev.faultline.harness.linux.abi.Netlink.IFF_RUNNING;
 import static dev.faultline.harness.linux.abi.Netlink.IFF_UP;
 import static dev.faultline.harness.linux.abi.Netlink.IFLA_ADDRESS;
@@ -26,6 +29,7 @@ import static dev.faultline.harness.linux.abi.Netlink.RTM_GETROUTE;
 import static dev.faultline.harness.linux.abi.Netlink.RTM_NEWADDR;
 import static dev.faultline.harness.linux.abi.Netlink.RTM_NEWLINK;
 import static dev.faultline.harness.linux.abi.Netlink.RT_SCOPE_HOST;
+import static dev.faultline.harness.linux.abi.Netlink.RT_SCOPE_UNIVERSE;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFADDR;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFBRDADDR;
 import static dev.faultline.harness.linux.abi.Netlink.SIOCGIFCONF;
@@ -41,70 +45,125 @@ import static dev.faultline.harness.simulation.kernel.Errno.ENODEV;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_INET6;
 
+import com.google.common.primitives.Bytes;
+import com.google.common.primitives.Ints;
 import dev.faultline.harness.linux.task.Call;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.Host;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers queries about a node's network interfaces, of which loopback is the only one. See
- * netdevice(7) for the ioctl requests and rtnetlink(7) for the netlink messages.
+ * Answers queries about a node's network interfaces: {@code lo}, and {@code eth0} if it has a
+ * {@link Host}. See netdevice(7) for the ioctl requests and rtnetlink(7) for the netlink messages.
  */
 public final class NetworkInterfaces {
-
-  private static final String NAME = "lo";
-  private static final int INDEX = 1;
-  private static final int MTU = 65_536;
-
-  private static final short FLAGS = IFF_UP | IFF_LOOPBACK | IFF_RUNNING;
 
   private static final byte[] IPV4 = {127, 0, 0, 1};
   private static final byte[] IPV6 = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1};
 
-  private NetworkInterfaces() {}
+  private static final int MAC_BYTES = 6;
 
-  private static byte[] name() {
-    return (NAME + '\0').getBytes(StandardCharsets.US_ASCII);
+  /** An interface with its IPv4 address. */
+  @SuppressWarnings("ArrayRecordComponent") // It is never compared.
+  private record Device(int index, String label, byte[] address, int prefixBits) {
+
+    boolean isLoopback() {
+      return index == 1;
+    }
+
+    byte[] name() {
+      return (label + '\0').getBytes(StandardCharsets.US_ASCII);
+    }
+
+    short flags() {
+      return (short)
+          (IFF_UP | IFF_RUNNING | (isLoopback() ? IFF_LOOPBACK : IFF_BROADCAST | IFF_MULTICAST));
+    }
+
+    int mtu() {
+      return isLoopback() ? 65_536 : 1_500;
+    }
+
+    short type() {
+      return isLoopback() ? ARPHRD_LOOPBACK : ARPHRD_ETHER;
+    }
+
+    /** Returns a locally administered address that contains the IPv4 address, as Docker does. */
+    byte[] mac() {
+      ByteBuffer mac = ByteBuffer.allocate(MAC_BYTES);
+      return (isLoopback() ? mac : mac.putShort((short) 0x0242).put(address)).array();
+    }
+
+    byte[] netmask() {
+      return Ints.toByteArray(-1 << (Integer.SIZE - prefixBits));
+    }
+
+    byte[] broadcast() {
+      return Ints.toByteArray(isLoopback() ? 0 : Ints.fromByteArray(address) | -1 >>> prefixBits);
+    }
+  }
+
+  private final List<Device> devices = new ArrayList<>(List.of(new Device(1, "lo", IPV4, 8)));
+
+  /** Creates the interfaces of a node. {@code host} is null if it has no host of its own. */
+  public NetworkInterfaces(@Nullable Host host) {
+    if (host != null) {
+      devices.add(new Device(2, "eth0", host.address().getAddress(), Host.PREFIX_BITS));
+    }
   }
 
   // netdevice(7).
 
   /** Implements the SIOCGIF* requests of ioctl(2). Other requests fail with ENOTTY. */
-  public static long ioctl(Call call, int request, long argument) throws BadAddressException {
+  public long ioctl(Call call, int request, long argument) throws BadAddressException {
     if (request == SIOCGIFCONF) {
       ByteBuffer list = Structs.read(call, argument, 2 * Long.BYTES);
       long to = list.getLong(Long.BYTES);
-      if (to != 0 && list.getInt(0) >= SIZEOF_IFREQ) {
-        ByteBuffer entry = Structs.allocate(SIZEOF_IFREQ).put(0, name());
-        Structs.write(call, to, address(entry, IPV4));
+      int count =
+          to == 0 ? devices.size() : Math.clamp(list.getInt(0) / SIZEOF_IFREQ, 0, devices.size());
+      for (int i = 0; to != 0 && i < count; i++) {
+        ByteBuffer entry = Structs.allocate(SIZEOF_IFREQ).put(0, devices.get(i).name());
+        Structs.write(call, to + (long) i * SIZEOF_IFREQ, address(entry, devices.get(i).address));
       }
-      Structs.writeInt(call, argument, to != 0 && list.getInt(0) < SIZEOF_IFREQ ? 0 : SIZEOF_IFREQ);
+      Structs.writeInt(call, argument, count * SIZEOF_IFREQ);
       return 0;
     }
     if (request < SIOCGIFNAME || request > SIOCGIFINDEX) {
       return -Errno.ENOTTY;
     }
     ByteBuffer ifreq = Structs.read(call, argument, SIZEOF_IFREQ);
-    boolean isKnown =
-        request == SIOCGIFNAME
-            ? ifreq.getInt(IFNAMSIZ) == INDEX
-            : ifreq.getShort(0) == Structs.of(name()).getShort(0) && ifreq.get(2) == 0;
-    if (!isKnown) {
+    Device device =
+        devices.stream()
+            .filter(each ->
+                request == SIOCGIFNAME
+                    ? ifreq.getInt(IFNAMSIZ) == each.index
+                    : ifreq.slice(0, each.name().length).equals(ByteBuffer.wrap(each.name())))
+            .findFirst()
+            .orElse(null);
+    if (device == null) {
       return -ENODEV;
     }
     switch (request) {
-      case SIOCGIFNAME -> ifreq.put(0, name());
-      case SIOCGIFFLAGS -> ifreq.putShort(IFNAMSIZ, FLAGS);
-      case SIOCGIFADDR -> address(ifreq, IPV4);
-      case SIOCGIFBRDADDR -> address(ifreq, new byte[IPV4.length]);
-      case SIOCGIFNETMASK -> address(ifreq, new byte[] {-1, 0, 0, 0});
-      case SIOCGIFMTU -> ifreq.putInt(IFNAMSIZ, MTU);
-      case SIOCGIFHWADDR -> ifreq.putShort(IFNAMSIZ, ARPHRD_LOOPBACK).putLong(IFNAMSIZ + 2, 0);
-      case SIOCGIFINDEX -> ifreq.putInt(IFNAMSIZ, INDEX);
+      case SIOCGIFNAME -> ifreq.put(0, device.name());
+      case SIOCGIFFLAGS -> ifreq.putShort(IFNAMSIZ, device.flags());
+      case SIOCGIFADDR -> address(ifreq, device.address);
+      case SIOCGIFBRDADDR -> address(ifreq, device.broadcast());
+      case SIOCGIFNETMASK -> address(ifreq, device.netmask());
+      case SIOCGIFMTU -> ifreq.putInt(IFNAMSIZ, device.mtu());
+      case SIOCGIFHWADDR ->
+          ifreq
+              .putShort(IFNAMSIZ, device.type())
+              .putLong(IFNAMSIZ + 2, 0)
+              .put(IFNAMSIZ + 2, device.mac());
+      case SIOCGIFINDEX -> ifreq.putInt(IFNAMSIZ, device.index);
       default -> {
         return -Errno.ENOTTY;
       }
@@ -123,10 +182,10 @@ public final class NetworkInterfaces {
   // rtnetlink(7).
 
   /**
-   * Returns the replies to a dump request for links, addresses or routes, one datagram each. Any
-   * other request gets an EOPNOTSUPP error message.
+   * Returns the datagrams that answer a dump request for links, addresses or routes. Any other
+   * request gets an EOPNOTSUPP error message.
    */
-  static List<byte[]> replies(ByteBuffer request, int portId) {
+  List<byte[]> replies(ByteBuffer request, int portId) {
     if (request.remaining() < SIZEOF_NLMSGHDR) {
       return List.of();
     }
@@ -140,15 +199,23 @@ public final class NetworkInterfaces {
       return List.of(message(NLMSG_ERROR, (short) 0, sequence, portId, Structs.bytes(refusal)));
     }
     int family = request.remaining() > SIZEOF_NLMSGHDR ? request.get(SIZEOF_NLMSGHDR) : 0;
+    BiFunction<Short, Function<Device, byte[]>, byte[]> dump =
+        (reply, content) ->
+            Bytes.concat(
+                devices.stream()
+                    .map(each -> message(reply, NLM_F_MULTI, sequence, portId, content.apply(each)))
+                    .toArray(byte[][]::new));
     List<byte[]> replies = new ArrayList<>();
     if (type == RTM_GETLINK) {
-      replies.add(message(RTM_NEWLINK, NLM_F_MULTI, sequence, portId, link()));
+      replies.add(dump.apply(RTM_NEWLINK, NetworkInterfaces::link));
     }
     if (type == RTM_GETADDR && family != AF_INET6) {
-      replies.add(message(RTM_NEWADDR, NLM_F_MULTI, sequence, portId, address(IPV4, 8)));
+      replies.add(dump.apply(RTM_NEWADDR, each -> address(each, each.address, each.prefixBits)));
     }
     if (type == RTM_GETADDR && family != AF_INET) {
-      replies.add(message(RTM_NEWADDR, NLM_F_MULTI, sequence, portId, address(IPV6, 128)));
+      replies.add(
+          message(
+              RTM_NEWADDR, NLM_F_MULTI, sequence, portId, address(devices.getFirst(), IPV6, 128)));
     }
     replies.add(message(NLMSG_DONE, NLM_F_MULTI, sequence, portId, new byte[Integer.BYTES]));
     return replies;
@@ -165,28 +232,31 @@ public final class NetworkInterfaces {
         .array();
   }
 
-  private static byte[] link() {
+  private static byte[] link(Device device) {
     ByteBuffer link = Structs.allocate(80);
     link.putShort((short) 0)
-        .putShort(ARPHRD_LOOPBACK)
-        .putInt(INDEX)
-        .putInt(IFF_LOWER_UP | FLAGS)
+        .putShort(device.type())
+        .putInt(device.index)
+        .putInt(IFF_LOWER_UP | device.flags())
         .putInt(0);
-    attribute(link, IFLA_IFNAME, name());
-    attribute(link, IFLA_MTU, Structs.allocate(Integer.BYTES).putInt(MTU).array());
-    attribute(link, IFLA_ADDRESS, new byte[6]);
+    attribute(link, IFLA_IFNAME, device.name());
+    attribute(link, IFLA_MTU, Structs.allocate(Integer.BYTES).putInt(device.mtu()).array());
+    attribute(link, IFLA_ADDRESS, device.mac());
     return trim(link);
   }
 
-  private static byte[] address(byte[] address, int length) {
+  private static byte[] address(Device device, byte[] address, int length) {
     boolean isIpv4 = address.length == IPV4.length;
     ByteBuffer entry = Structs.allocate(80);
     entry.put((byte) (isIpv4 ? AF_INET : AF_INET6)).put((byte) length);
-    entry.put((byte) IFA_F_PERMANENT).put((byte) RT_SCOPE_HOST).putInt(INDEX);
+    entry
+        .put((byte) IFA_F_PERMANENT)
+        .put((byte) (device.isLoopback() ? RT_SCOPE_HOST : RT_SCOPE_UNIVERSE))
+        .putInt(device.index);
     attribute(entry, IFA_ADDRESS, address);
     if (isIpv4) {
       attribute(entry, IFA_LOCAL, address);
-      attribute(entry, IFA_LABEL, name());
+      attribute(entry, IFA_LABEL, device.name());
     }
     return trim(entry);
   }

@@ -29,7 +29,7 @@ final class EmulatedFds implements SyscallHandler {
 
   EmulatedFds(LoopbackNetwork network) {
     ReadWriteCalls transfers = new ReadWriteCalls();
-    this.files = new FdCalls(transfers);
+    this.files = new FdCalls(transfers, network);
     this.splices = new SpliceCalls(transfers);
     this.sockets = new SocketCalls(network);
     this.polling = new PollCalls(network.scheduler()::nowNanos);

@@ -1,5 +1,7 @@
 package dev.faultline.harness.linux.syscalls;
 
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+
 import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.CLOSE_RANGE_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.FD_CLOEXEC;
@@ -77,8 +79,10 @@ final class FdCalls implements SyscallHandler {
   private static final byte[] DEV_NULL = {'/', 'd', 'e', 'v', '/', 'n', 'u', 'l', 'l', 0};
 
   private final ReadWriteCalls transfers;
+ private final LoopbackNetwork network;
 
-  FdCalls(ReadWriteCalls transfers) {
+  FdCalls(ReadWriteCalls transfers, LoopbackNetwork network) {
+ this.network = network;
     this.transfers = transfers;
   }
 
@@ -278,7 +282,7 @@ final class FdCalls implements SyscallHandler {
   }
 
   /** Implements ioctl(2). TIOCOUTQ always reports an empty send queue. */
-  private static long ioctl(Call call, OpenDescriptor file, int fd) throws BadAddressException {
+  private long ioctl(Call call, OpenDescriptor file, int fd) throws BadAddressException {
     long address = call.argument(2);
     switch ((int) call.argument(1)) {
       case FIONREAD -> Structs.writeInt(call, address, file.descriptor().available());
@@ -289,7 +293,7 @@ final class FdCalls implements SyscallHandler {
       case FIONCLEX -> call.process().fds().setCloseOnExec(fd, false);
       default -> {
         return isSocket(file.descriptor())
-            ? NetworkInterfaces.ioctl(call, (int) call.argument(1), address)
+            ? new NetworkInterfaces(network.hostOf(call.process().node())).ioctl(call, (int) call.argument(1), address)
             : -Errno.ENOTTY;
       }
     }

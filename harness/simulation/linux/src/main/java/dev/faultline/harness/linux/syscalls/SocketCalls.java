@@ -86,7 +86,7 @@ final class SocketCalls implements SyscallHandler {
     int protocol = (int) call.argument(2);
     if (family == AF_NETLINK && call.syscall() == SOCKET) {
       return protocol == 0
-          ? OpenDescriptor.open(call, new NetlinkSocket(call.process()), call.argument(1))
+          ? OpenDescriptor.open(call, new NetlinkSocket(call.process(), network), call.argument(1))
           : call.refuse("netlink protocol " + protocol, Errno.EPROTONOSUPPORT);
     }
     if (family != AF_INET && family != AF_INET6) {

@@ -34,8 +34,8 @@ public final class Syscalls {
     calls.register(world.futexes(), SystemCall.FUTEX);
     new ClockCalls(scheduler::nowNanos).registerIn(calls);
     new SignalTimers(scheduler, world.lifecycle().signals()).registerIn(calls);
-    new SystemInfoCalls(scheduler::nowNanos).registerIn(calls);
-    new SystemInfoFiles(scheduler::nowNanos).registerIn(calls);
+    new SystemInfoCalls(scheduler::nowNanos, network).registerIn(calls);
+    new SystemInfoFiles(scheduler::nowNanos, network).registerIn(calls);
     new StatCalls(scheduler::nowNanos).registerIn(calls);
     new UserCalls().registerIn(calls);
     new XattrCalls().registerIn(calls);

@@ -28,6 +28,7 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.TimeStructs;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
@@ -44,9 +45,11 @@ final class SystemInfoCalls implements SyscallHandler {
   private static final int RESIDENT_KIB = 50_000;
 
   private final LongSupplier now;
+  private final LoopbackNetwork network;
 
-  SystemInfoCalls(LongSupplier now) {
+  SystemInfoCalls(LongSupplier now, LoopbackNetwork network) {
     this.now = now;
+    this.network = network;
   }
 
   void registerIn(SyscallTable table) {
@@ -85,7 +88,7 @@ final class SystemInfoCalls implements SyscallHandler {
     long first = call.argument(0);
     long second = call.argument(1);
     switch (call.syscall()) {
-      case UNAME -> call.write(first, uname());
+      case UNAME -> call.write(first, uname(network.hostName(call.process().node())));
       case SYSINFO -> call.write(first, sysinfo());
       case STATFS -> {
         long error = call.inject(ACCESS, first, 0);
@@ -158,12 +161,9 @@ final class SystemInfoCalls implements SyscallHandler {
         : target.limits().prlimit(call, (int) resource, call.argument(2), call.argument(3));
   }
 
-  /**
-   * Returns the {@code struct utsname} of uname(2). The host name is localhost, so that programs
-   * that resolve it get the loopback address.
-   */
-  private static byte[] uname() {
-    String[] names = {"Linux", "localhost", "6.1.0", "#1", "x86_64", "(none)"};
+  /** Returns the {@code struct utsname} of uname(2). */
+  private static byte[] uname(String hostName) {
+    String[] names = {"Linux", hostName, "6.1.0", "#1", "x86_64", "(none)"};
     ByteBuffer all = Structs.allocate(names.length * UTSNAME_LENGTH);
     for (int i = 0; i < names.length; i++) {
       all.put(i * UTSNAME_LENGTH, names[i].getBytes(StandardCharsets.UTF_8));

@@ -21,6 +21,7 @@ import dev.faultline.harness.linux.task.SyscallHandler;
 import dev.faultline.harness.linux.task.SyscallTable;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -33,6 +34,7 @@ import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,10 +53,12 @@ final class SystemInfoFiles implements SyscallHandler {
   private static final Map<String, String> TEXTS = texts();
 
   private final LongSupplier now;
+  private final LoopbackNetwork network;
 
   /** Creates the handler. {@code now} supplies the world time. */
-  SystemInfoFiles(LongSupplier now) {
+  SystemInfoFiles(LongSupplier now, LoopbackNetwork network) {
     this.now = now;
+    this.network = network;
   }
 
   /** Parses {@code machine-files.txt}, in which each file starts with a line {@code >PATH}. */
@@ -143,6 +147,12 @@ final class SystemInfoFiles implements SyscallHandler {
         Path home = call.process().node().view().directories().home();
         yield Objects.requireNonNull(TEXTS.get(path)).replace("{home}", home.toString());
       }
+      case "/etc/hostname", "/proc/sys/kernel/hostname" ->
+          network.hostName(call.process().node()) + "\n";
+      case "/etc/hosts" ->
+          network.hosts().stream()
+              .map(host -> host.address().getHostAddress() + " " + host.name() + "\n")
+              .collect(Collectors.joining("", Objects.requireNonNull(TEXTS.get(path)), ""));
       case "/proc/uptime" -> seconds + ".00 " + seconds + ".00\n";
       case "/proc/stat" -> {
         String cpu = " " + ticks() + " 0 0 " + 100 * seconds + " 0 0 0 0 0 0\n";
