@@ -155,7 +155,12 @@ final class ProcessCalls implements SyscallHandler {
    */
   private static long rtSigsuspend(LinuxThread thread) throws BadAddressException {
     long mask = readSigset(thread, thread.argument(0));
-    return (Signals.pending(thread) & ~mask) == 0 ? WAIT : PASS_THROUGH;
+    if ((Signals.pendingNotIgnored(thread) & ~mask) == 0) {
+      return WAIT;
+    }
+    // It returns at once, and leaves the mask in place until the handler has run.
+    long result = thread.inject(RT_SIGSUSPEND, thread.arguments());
+    return result == -Errno.EINVAL ? result : -Errno.EINTR;
   }
 
   private static long readSigset(Call call, long address) throws BadAddressException {

@@ -1,5 +1,11 @@
 package dev.faultline.harness.linux.task;
 
+import java.nio.file.Files;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+
 import static dev.faultline.harness.linux.abi.Signal.SA_FLAGS;
 import static dev.faultline.harness.linux.abi.Signal.SA_HANDLER;
 import static dev.faultline.harness.linux.abi.Signal.SA_RESTART;
@@ -159,6 +165,37 @@ public final class Signals {
   }
 
   /**
+   * Returns the signals that are pending for a thread and not ignored, whether or not it blocks
+   * them. Unlike {@link #pending}, this injects no call. See proc_pid_status(5).
+   */
+  public static long pendingNotIgnored(LinuxThread thread) {
+    long pending = 0;
+    long ignored = 0;
+    long caught = 0;
+    try {
+      Path status = Path.of("/proc", Integer.toString(thread.tracee.tid()), "status");
+      for (String line : Files.readAllLines(status, StandardCharsets.ISO_8859_1)) {
+        switch (line.substring(0, line.indexOf(':') + 1)) {
+          case "SigPnd:", "ShdPnd:" -> pending |= parseSigset(line);
+          case "SigIgn:" -> ignored = parseSigset(line);
+          case "SigCgt:" -> caught = parseSigset(line);
+          default -> {}
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    for (int signal : IGNORED_BY_DEFAULT) {
+      ignored |= 1L << (signal - 1) & ~caught;
+    }
+    return pending & ~ignored;
+  }
+
+  private static long parseSigset(String line) {
+    return Long.parseUnsignedLong(line.substring(line.indexOf(':') + 1).strip(), 16);
+  }
+
+  /**
    * Removes one pending signal in {@code set}, and returns its {@code siginfo_t}, or null if there
    * is none.
    */
@@ -219,7 +256,8 @@ public final class Signals {
   static OptionalLong temporaryMask(Call call) throws BadAddressException {
     long address =
         switch (call.syscall()) {
-          case PPOLL -> call.argument(3);
+          case RT_SIGSUSPEND -> call.argument(0);
+case PPOLL -> call.argument(3);
           case EPOLL_PWAIT, EPOLL_PWAIT2 -> call.argument(4);
           case PSELECT6 -> call.argument(5) == 0 ? 0 : Structs.readLong(call, call.argument(5));
           default -> 0;
@@ -255,6 +293,10 @@ public final class Signals {
     }
     if (isMaskedByCall(thread, signal)) {
       return false;
+    }
+    if (thread.isKnown() && thread.syscall() == SystemCall.RT_SIGSUSPEND) {
+      thread.wake(); // The kernel must deliver the signal, so that the handler has the call's mask.
+      return true;
     }
     ByteBuffer action = sigaction(thread, signal);
     if (isIgnored(action, signal) || (thread.isUninterruptible() && !isFatal(action, signal))) {
