@@ -42,7 +42,7 @@ static void pages(void) {
 }
 
 static struct { pthread_mutex_t first, second; } *shared;
-enum ending { THREAD_EXIT, EXIT, OTHER_THREAD_EXITS, KILLED, CRASH, ENDINGS };
+enum ending { THREAD_EXIT, EXIT, OTHER_THREAD_EXITS, KILLED, CRASH, EXEC, FAILED_EXEC, OTHER_THREAD_EXECS, ENDINGS };
 
 static void *hold(void *ending) {
     pthread_mutex_lock(&shared->first); pthread_mutex_lock(&shared->second);
@@ -52,7 +52,12 @@ static void *hold(void *ending) {
         case EXIT: _exit(0);
         case KILLED: kill(getpid(), SIGKILL);
         case CRASH: raise(SIGTERM);
-        default: pause();
+        case EXEC: execlp("sleep", "sleep", "0.1", NULL); _exit(1);
+    case FAILED_EXEC:
+        execl("/none", "none", NULL);
+        printf("unlock: %s\n", strerror(pthread_mutex_unlock(&shared->second)));
+        pthread_mutex_lock(&shared->second); _exit(0);
+    default: pause();
     }
     return 0;
 }
@@ -66,10 +71,12 @@ static void robust(void) {
         pthread_t thread;
         if (ending == THREAD_EXIT) pthread_create(&thread, 0, hold, (void *) ending);
         else if (!fork()) {
-            if (ending != OTHER_THREAD_EXITS) hold((void *) ending);
+            if (ending != OTHER_THREAD_EXITS && ending != OTHER_THREAD_EXECS) hold((void *) ending);
             pthread_create(&thread, 0, hold, (void *) ending);
             while (!shared->second.__data.__lock) settle();
-            settle(); _exit(0);
+            settle();
+            if (ending == OTHER_THREAD_EXECS) execlp("sleep", "sleep", "0.1", NULL);
+            _exit(0);
         }
         while (!shared->second.__data.__lock) settle();
         printf("ending %ld: %s", ending, strerror(pthread_mutex_timedlock(&shared->first, soon())));

@@ -52,6 +52,12 @@ final class FutexWord {
             : new Queue(process.node(), 0, address % PAGE_SIZE);
   }
 
+  /** Looks up the word's page now, so that it can be compared after its mapping is gone. */
+  FutexWord located() {
+    location();
+    return this;
+  }
+
   Queue queue() {
     return queue;
   }

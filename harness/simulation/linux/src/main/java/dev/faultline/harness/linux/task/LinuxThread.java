@@ -60,6 +60,7 @@ public final class LinuxThread implements Call {
   private @Nullable SystemCall syscall;
   private boolean isInCall;
   private boolean hasDeferredCall;
+  private boolean hasDeferredExec;
   private boolean hasBlocked;
   private boolean isReady;
   private boolean isTimedOut;
@@ -165,10 +166,11 @@ public final class LinuxThread implements Call {
     return syscall != SystemCall.EXIT;
   }
 
-  /** Returns whether the thread is entering an execve(2) that will kill its sibling threads. */
-  boolean isMultithreadedExec() {
-    return process.threads().size() > 1
-        && (syscall == SystemCall.EXECVE || syscall == SystemCall.EXECVEAT);
+  /** Returns, once, whether the thread will enter an execve(2) when it is resumed. */
+  boolean takeDeferredExec() {
+    boolean taken = hasDeferredExec;
+    hasDeferredExec = false;
+    return taken;
   }
 
   /**
@@ -271,6 +273,7 @@ public final class LinuxThread implements Call {
    */
   boolean passThrough() {
     hasDeferredCall = needsMonitor();
+    hasDeferredExec = syscall == SystemCall.EXECVE || syscall == SystemCall.EXECVEAT;
     boolean isRepeated = stopPoint == StopPoint.AFTER_CALL;
     if (isRepeated) {
       restartCall();

@@ -95,8 +95,7 @@ public final class ProcessLifecycle {
     int signal = 0;
     while (true) {
       int stop =
-          thread.isMultithreadedExec()
-              ? resumeIntoExec(thread)
+          thread.takeDeferredExec() ? exec(thread)
               : thread.tracee.resume(Tracee.Until.SECCOMP, signal);
       signal = 0;
       if (world.absorbsStop(thread, stop)) {
@@ -166,12 +165,30 @@ public final class ProcessLifecycle {
     }
   }
 
+  /** Runs an execve(2), which releases the process's robust futexes, and returns the next stop. */
+  private int exec(LinuxThread thread) {
+    List<RobustList.Held> held = RobustList.handToKernel(thread.process());
+    int stop = resumeIntoExec(thread, held.isEmpty() ? Tracee.Until.SECCOMP : Tracee.Until.SYSCALL);
+    if (stop == Tracee.SYSCALL_STOP) { // The call has failed.
+      held.forEach(RobustList.Held::restore);
+      return thread.tracee.resume(Tracee.Until.SECCOMP, 0);
+    }
+    if (stop == Tracee.EXEC_STOP && !held.isEmpty()) {
+      thread.process().threads().forEach(LinuxThread::endCall); // They must not get the wakes.
+      held.forEach(each -> each.wake(world.futexes()));
+    }
+    return stop;
+  }
+
   /**
    * Resumes a thread into an execve(2), and returns the next stop. The kernel first kills the
    * sibling threads, which must be resumed so that they can exit.
    */
-  private static int resumeIntoExec(LinuxThread thread) {
-    thread.tracee.resumeWithoutWaiting();
+  private static int resumeIntoExec(LinuxThread thread, Tracee.Until until) {
+    if (thread.process().threads().size() == 1) {
+      return thread.tracee.resume(until, 0);
+    }
+    thread.tracee.resumeWithoutWaiting(until);
     while (true) {
       int stop = thread.tracee.poll();
       if (stop > 0) {

@@ -9,6 +9,8 @@ import static dev.faultline.harness.linux.abi.Futex.ROBUST_LIST_LIMIT;
 
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.Structs;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Releases the robust mutexes of a dying thread, as the kernel's {@code exit_robust_list} does. The
@@ -19,10 +21,68 @@ final class RobustList {
   private RobustList() {}
 
   /**
+   * Receives the address of a futex word. {@code isPending} is set if it is being locked or
+   * unlocked.
+   */
+  private interface Visitor {
+    void visit(long address, boolean isPending) throws BadAddressException;
+  }
+
+  /** A futex word that a thread holds while its process calls execve(2), and its value before. */
+  record Held(LinuxThread thread, long address, int value, FutexWord word) {
+
+    /** Restores the word after the call has failed. */
+    void restore() {
+      try {
+        Structs.writeInt(thread, address, value);
+      } catch (BadAddressException e) {
+        throw new IllegalStateException(e);
+      }
+    }
+
+    /** Wakes a waiter after the call has succeeded, and the kernel has released the word. */
+    void wake(Futexes futexes) {
+      if ((value & FUTEX_WAITERS) != 0) {
+        futexes.wake(word, 1);
+      }
+    }
+  }
+
+  /**
+   * Lets the kernel release the futexes that {@code process} holds, by writing host thread ids into
+   * them. This precedes an execve(2): until it returns nobody knows whether it will succeed, and
+   * afterwards the memory is gone. No other thread may run in between.
+   */
+  static List<Held> handToKernel(LinuxProcess process) {
+    List<Held> held = new ArrayList<>();
+    for (LinuxThread thread : process.threads()) {
+      forEach(
+          thread,
+          (address, _) -> {
+            int value = Structs.readInt(thread, address);
+            if ((value & FUTEX_TID_MASK) == thread.tid()) {
+              Structs.writeInt(thread, address, (value & ~FUTEX_TID_MASK) | thread.tracee.tid());
+              held.add(
+                  new Held(
+                      thread,
+                      address,
+                      value,
+                      new FutexWord(thread, address, /* isPrivate= */ false).located()));
+            }
+          });
+    }
+    return held;
+  }
+
+  /**
    * Marks each futex that {@code thread} holds with FUTEX_OWNER_DIED, and wakes one of its waiters.
    * The thread's memory must still exist.
    */
   static void release(LinuxThread thread, Futexes futexes) {
+    forEach(thread, (address, isPending) -> releaseWord(thread, futexes, address, isPending));
+  }
+
+  private static void forEach(LinuxThread thread, Visitor visitor) {
     long head = thread.tracee.robustList();
     if (head == 0) {
       return;
@@ -33,12 +93,12 @@ final class RobustList {
       long entry = readPointer(thread, head);
       for (int i = 0; entry != head && i < ROBUST_LIST_LIMIT; i++) {
         if (entry != pending) {
-          releaseWord(thread, futexes, entry + offset, /* isPending= */ false);
+          visitor.visit(entry + offset, /* isPending= */ false);
         }
         entry = readPointer(thread, entry);
       }
       if (pending != 0) {
-        releaseWord(thread, futexes, pending + offset, /* isPending= */ true);
+        visitor.visit(pending + offset, /* isPending= */ true);
       }
     } catch (BadAddressException _) {
       // The kernel also gives up on a corrupt list.

@@ -204,7 +204,11 @@ public final class Tracee {
   }
 
   public void resumeWithoutWaiting() {
-    ptrace(Until.SECCOMP.request, 0);
+    resumeWithoutWaiting(Until.SECCOMP);
+  }
+
+  public void resumeWithoutWaiting(Until until) {
+    ptrace(until.request, 0);
   }
 
   /** Returns the PTRACE_GETEVENTMSG value: a new thread's host id, or an exit status. */
