@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.random.RandomGenerator;
 
 /** The disk of a machine that runs a Linux program, and the other state that outlives a process. */
@@ -26,6 +28,8 @@ public final class LinuxDisk extends ProgramDisk {
 
   private final FileMetadata metadata;
   private final SharedMemory sharedMemory = new SharedMemory();
+  private final Map<Integer, SemaphoreSet> semaphores = new LinkedHashMap<>();
+  private int nextSemaphoreId;
   private boolean hasMappings;
   private boolean hasDirectIo;
 
@@ -60,6 +64,17 @@ public final class LinuxDisk extends ProgramDisk {
   /** Returns the machine's System V shared memory, which lasts until a power loss. */
   public SharedMemory sharedMemory() {
     return sharedMemory;
+  }
+
+  /** Returns the machine's System V semaphore sets by id. They last until a power loss. */
+  public Map<Integer, SemaphoreSet> semaphores() {
+    return semaphores;
+  }
+
+  /** Adds a set to the {@link #semaphores}, and returns its id. */
+  public int addSemaphores(SemaphoreSet set) {
+    semaphores.put(nextSemaphoreId, set);
+    return nextSemaphoreId++;
   }
 
   /** Notes that a program has mapped one of this disk's files with MAP_SHARED. */
@@ -103,6 +118,7 @@ public final class LinuxDisk extends ProgramDisk {
   @Override
   public void losePower() throws IOException {
     sharedMemory.close();
+    semaphores.clear();
     super.losePower();
   }
 

@@ -302,6 +302,7 @@ public final class LinuxProcess {
     this.hasExited = true;
     this.status = status;
     fds.closeAll();
+ node.disk().semaphores().values().forEach(set -> set.undo(pid));
     pidFds.forEach(PidFd::onExit);
   }
 

@@ -59,6 +59,8 @@ public final class Signals {
           SystemCall.NANOSLEEP,
           SystemCall.CLOCK_NANOSLEEP,
           SystemCall.PAUSE,
+SystemCall.SEMOP,
+SystemCall.SEMTIMEDOP,
           SystemCall.RT_SIGSUSPEND,
           SystemCall.RT_SIGTIMEDWAIT);
 
