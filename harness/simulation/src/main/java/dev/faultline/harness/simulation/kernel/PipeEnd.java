@@ -8,7 +8,7 @@ import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** The read end or the write end of an emulated pipe. See pipe(7). */
+/** An open end of a {@link Pipe}. The end of a FIFO can be open for both reading and writing. */
 public final class PipeEnd extends Descriptor {
 
   /** The capacity of a pipe, as on Linux by default. */
@@ -17,40 +17,69 @@ public final class PipeEnd extends Descriptor {
   /** PIPE_BUF: writes of up to this many bytes are atomic. */
   private static final int PIPE_BUF = 1 << 12;
 
+  private final Pipe pipe;
   private final Bytes content;
   private final boolean isReadEnd;
+  private final boolean isWriteEnd;
+  private boolean hasMetPartner;
   private @Nullable PipeEnd other;
 
-  private PipeEnd(Owner owner, Bytes content, boolean isReadEnd) {
+  PipeEnd(Owner owner, Pipe pipe, boolean isReadEnd, boolean isWriteEnd) {
     super(owner);
-    this.content = content;
+    this.pipe = pipe;
+    this.content = pipe.content;
     this.isReadEnd = isReadEnd;
+    this.isWriteEnd = isWriteEnd;
+    this.hasMetPartner = isReadEnd && isWriteEnd;
   }
 
   /** Creates a pipe and returns its read end, whose {@link #other} is the write end. */
   public static PipeEnd create(Owner owner) {
-    Bytes content = new Bytes();
-    PipeEnd source = new PipeEnd(owner, content, true);
-    PipeEnd sink = new PipeEnd(owner, content, false);
-    source.other = sink;
-    sink.other = source;
+    Pipe pipe = new Pipe();
+    PipeEnd source = pipe.open(owner, /* reads= */ true, /* writes= */ false);
+    source.other = pipe.open(owner, /* reads= */ false, /* writes= */ true);
     return source;
   }
 
+  /** Returns the write end that {@link #create} opened together with this read end. */
   public PipeEnd other() {
     if (other == null) {
-      throw new IllegalStateException("a pipe has two ends");
+      throw new IllegalStateException("this is not the read end of an anonymous pipe");
     }
     return other;
   }
 
   @Override
   protected int events() {
-    boolean isAlone = other().isClosed();
+    int events = 0;
     if (isReadEnd) {
-      return (content.size() > 0 ? POLLIN : 0) | (isAlone ? POLLHUP : 0);
+      events |=
+          (content.size() > 0 ? POLLIN : 0) | (hasMetPartner && !pipe.hasWriter() ? POLLHUP : 0);
     }
-    return (hasRoom() ? POLLOUT : 0) | (isAlone ? POLLERR : 0);
+    if (isWriteEnd) {
+      events |= (hasRoom() ? POLLOUT : 0) | (pipe.hasReader() ? 0 : POLLERR);
+    }
+    return events;
+  }
+
+  boolean isPartnerOf(PipeEnd end) {
+    return (isReadEnd && end.isWriteEnd) || (isWriteEnd && end.isReadEnd);
+  }
+
+  void meetPartner() {
+    if (!hasMetPartner) {
+      hasMetPartner = true;
+      changed();
+    }
+  }
+
+  /** Returns whether an opposite end has been open, which is what open(2) of a FIFO waits for. */
+  public boolean hasMetPartner() {
+    return hasMetPartner;
+  }
+
+  public boolean isWriteEnd() {
+    return isWriteEnd;
   }
 
   private boolean hasRoom() {
@@ -72,12 +101,12 @@ public final class PipeEnd extends Descriptor {
       return -Errno.EBADF;
     }
     if (content.size() == 0) {
-      return isClosed() || other().isClosed() ? 0 : -Errno.EAGAIN;
+      return isClosed() || !pipe.hasWriter() ? 0 : -Errno.EAGAIN;
     }
     boolean hadRoom = hasRoom();
     int count = content.read(to);
     if (!hadRoom) {
-      other().changed(POLLOUT);
+      pipe.forPartners(this, each -> each.changed(POLLOUT));
     }
     return count;
   }
@@ -90,16 +119,16 @@ public final class PipeEnd extends Descriptor {
   /** Discards up to {@code most} bytes from a wakeup pipe, and returns the number discarded. */
   public int drain(int most) {
     int count = content.drop(most);
-    other().changed();
+    pipe.forPartners(this, PipeEnd::changed);
     return count;
   }
 
   @Override
   public int write(ByteBuffer from) {
-    if (isReadEnd) {
+    if (!isWriteEnd) {
       return -Errno.EBADF;
     }
-    if (isClosed() || other().isClosed()) {
+    if (isClosed() || !pipe.hasReader()) {
       return -Errno.EPIPE;
     }
     int count = Math.min(from.remaining(), MAX_BYTES - content.size());
@@ -107,14 +136,13 @@ public final class PipeEnd extends Descriptor {
       return -Errno.EAGAIN;
     }
     content.add(Bytes.take(from, count));
-    other().changed(POLLIN);
+    pipe.forPartners(this, each -> each.changed(POLLIN));
     return count;
   }
 
   @Override
   protected void closing() {
-    if (!other().isClosed()) {
-      other().changed();
-    }
+    pipe.remove(this);
+    pipe.forPartners(this, PipeEnd::changed);
   }
 }

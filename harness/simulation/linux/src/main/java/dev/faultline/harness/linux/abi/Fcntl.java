@@ -10,6 +10,7 @@ public final class Fcntl {
   public static final int O_RDONLY = 0;
   public static final int O_WRONLY = 1;
   public static final int O_RDWR = 2;
+  public static final int O_ACCMODE = 3;
   public static final int O_CREAT = 0x40;
   public static final int O_EXCL = 0x80;
   public static final int O_TRUNC = 0x200;
@@ -17,6 +18,7 @@ public final class Fcntl {
   public static final int O_NONBLOCK = 0x800;
   public static final int O_DSYNC = 0x1000;
   public static final int O_DIRECT = 0x4000;
+  public static final int O_DIRECTORY = 0x10000;
   public static final int O_NOFOLLOW = 0x20000;
   public static final int O_CLOEXEC = 0x80000;
   public static final int O_PATH = 0x200000;

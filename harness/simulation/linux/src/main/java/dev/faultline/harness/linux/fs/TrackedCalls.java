@@ -8,6 +8,8 @@ import static dev.faultline.harness.linux.abi.SystemCall.LINK;
 import static dev.faultline.harness.linux.abi.SystemCall.LINKAT;
 import static dev.faultline.harness.linux.abi.SystemCall.MKDIR;
 import static dev.faultline.harness.linux.abi.SystemCall.MKDIRAT;
+import static dev.faultline.harness.linux.abi.SystemCall.MKNOD;
+import static dev.faultline.harness.linux.abi.SystemCall.MKNODAT;
 import static dev.faultline.harness.linux.abi.SystemCall.MMAP;
 import static dev.faultline.harness.linux.abi.SystemCall.OPEN;
 import static dev.faultline.harness.linux.abi.SystemCall.OPENAT;
@@ -53,7 +55,7 @@ public final class TrackedCalls {
   public static final Set<SystemCall> DIRECTORY_CHANGES =
       EnumSet.of(
           OPEN, OPENAT, CREAT, RENAME, RENAMEAT, RENAMEAT2, UNLINK, UNLINKAT, RMDIR, MKDIR, MKDIRAT,
-          LINK, LINKAT, SYMLINK, SYMLINKAT);
+          LINK, LINKAT, SYMLINK, SYMLINKAT, MKNOD, MKNODAT);
 
   private TrackedCalls() {}
 }

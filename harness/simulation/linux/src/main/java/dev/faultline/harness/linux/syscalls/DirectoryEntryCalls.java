@@ -74,7 +74,7 @@ final class DirectoryEntryCalls implements SyscallHandler {
     return (flags & O_CREAT) == 0 ? PASS_THROUGH : runCreate(call, path);
   }
 
-  /** Records the entry that mkdir(2), link(2), symlink(2) or an *at variant creates. */
+  /** Records the entry that mkdir(2), mknod(2), link(2), symlink(2) or an *at variant creates. */
   private static long create(Call call) throws BadAddressException, IOException {
     Path path = resolvePath(call, PathArgument.of(call.syscall()).size() - 1);
     return model(call).contains(path) ? runCreate(call, path) : PASS_THROUGH;

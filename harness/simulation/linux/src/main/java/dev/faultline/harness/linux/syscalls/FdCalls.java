@@ -1,7 +1,5 @@
 package dev.faultline.harness.linux.syscalls;
 
-import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
-
 import static dev.faultline.harness.linux.abi.Fcntl.AT_FDCWD;
 import static dev.faultline.harness.linux.abi.Fcntl.CLOSE_RANGE_CLOEXEC;
 import static dev.faultline.harness.linux.abi.Fcntl.FD_CLOEXEC;
@@ -61,6 +59,7 @@ import dev.faultline.harness.linux.trace.IoVector;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Descriptor;
 import dev.faultline.harness.simulation.kernel.Errno;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.kernel.NetworkSocket;
 import dev.faultline.harness.simulation.kernel.PipeEnd;
 import java.nio.ByteBuffer;
@@ -79,10 +78,10 @@ final class FdCalls implements SyscallHandler {
   private static final byte[] DEV_NULL = {'/', 'd', 'e', 'v', '/', 'n', 'u', 'l', 'l', 0};
 
   private final ReadWriteCalls transfers;
- private final LoopbackNetwork network;
+  private final LoopbackNetwork network;
 
   FdCalls(ReadWriteCalls transfers, LoopbackNetwork network) {
- this.network = network;
+    this.network = network;
     this.transfers = transfers;
   }
 
@@ -278,7 +277,9 @@ final class FdCalls implements SyscallHandler {
   }
 
   private static int accessMode(Descriptor descriptor) {
-    return descriptor instanceof PipeEnd pipe ? (pipe.isReadEnd() ? O_RDONLY : O_WRONLY) : O_RDWR;
+    return descriptor instanceof PipeEnd pipe && pipe.isReadEnd() != pipe.isWriteEnd()
+        ? (pipe.isReadEnd() ? O_RDONLY : O_WRONLY)
+        : O_RDWR;
   }
 
   /** Implements ioctl(2). TIOCOUTQ always reports an empty send queue. */
@@ -293,7 +294,8 @@ final class FdCalls implements SyscallHandler {
       case FIONCLEX -> call.process().fds().setCloseOnExec(fd, false);
       default -> {
         return isSocket(file.descriptor())
-            ? new NetworkInterfaces(network.hostOf(call.process().node())).ioctl(call, (int) call.argument(1), address)
+            ? new NetworkInterfaces(network.hostOf(call.process().node()))
+                .ioctl(call, (int) call.argument(1), address)
             : -Errno.ENOTTY;
       }
     }

@@ -44,7 +44,8 @@ public final class Syscalls {
     calls.register(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
     new ProcessCalls(world.lifecycle()).registerIn(calls);
     calls.register(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
-    new DirectIoCalls().registerIn(calls);
+    new FifoCalls().registerIn(calls);
+new DirectIoCalls().registerIn(calls);
     new DiskCalls(scheduler.forAnyThread()).registerIn(calls);
     new DirectoryEntryCalls().registerIn(calls);
     return world;

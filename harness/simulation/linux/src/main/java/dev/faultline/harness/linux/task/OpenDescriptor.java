@@ -25,7 +25,7 @@ public final class OpenDescriptor extends OpenFile {
 
   private @Nullable SignalDrivenIo signalDrivenIo;
 
-  OpenDescriptor(Descriptor descriptor, boolean isNonBlocking) {
+  public OpenDescriptor(Descriptor descriptor, boolean isNonBlocking) {
     this.descriptor = descriptor;
     this.isNonBlocking = isNonBlocking;
   }

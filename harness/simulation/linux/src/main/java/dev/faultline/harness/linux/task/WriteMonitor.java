@@ -33,9 +33,7 @@ public final class WriteMonitor {
   /** How many different refusals are logged between a node's start and its exit. */
   public static final int MAX_LOGGED = 20;
 
-  /**
-   * The errors of a refused write. A call that the simulator lacks, such as mknod, returns ENOSYS.
-   */
+  /** The errors of a refused write. A call that the simulator lacks returns ENOSYS. */
   private static final List<Integer> ERRORS =
       List.of(Errno.EROFS, Errno.EACCES, Errno.EPERM, Errno.EXDEV, Errno.EBUSY, Errno.ENOSYS);
 
