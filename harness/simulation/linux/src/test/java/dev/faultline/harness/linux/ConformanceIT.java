@@ -59,7 +59,8 @@ class ConformanceIT {
         "interfaces",
         "files",
         "locks",
-        "transfers",
+        "aio",
+"transfers",
         "threads",
         "shared",
         "realtime",
@@ -148,6 +149,17 @@ class ConformanceIT {
       Files.copy(resource, copy);
     }
     return copy;
+  }
+
+  @Test
+  void aPowerLossUndoesOnlyAsynchronousWritesThatWereNotSynced() throws Exception {
+    String program = compile("aio").toString();
+    Path data = Files.createDirectory(folder.resolve("data"));
+    var options = new OneProgram.Options(HostCheck.require(), List.of(Path.of(program)), /* losesPower= */ true);
+
+    OneProgram.run(data, 1, NodeWatch.NONE, options, program);
+
+    assertThat(data.resolve("log")).hasContent("synced");
   }
 
   @Test

@@ -55,20 +55,26 @@ final class DirectIoCalls implements SyscallHandler {
   private static long checkAlignment(Call call) throws BadAddressException {
     try {
       FileTransfer transfer = FileTransfer.of(call);
-      if (transfer == null || !transfer.state().has(O_DIRECT) || transfer.length() == 0) {
-        return PASS_THROUGH;
-      }
-      if (FileTransfer.READS.contains(call.syscall())
-          && transfer.position() >= Files.size(transfer.file())) {
-        return PASS_THROUGH; // The end of a file need not be aligned.
-      }
-      long bits = transfer.position();
-      for (IoVector.Part part : transfer.buffers().parts()) {
-        bits |= part.length() == 0 ? 0 : part.address() | part.length();
-      }
-      return bits % SECTOR_BYTES == 0 ? PASS_THROUGH : -Errno.EINVAL;
+      return transfer == null || isAligned(transfer, FileTransfer.READS.contains(call.syscall()))
+          ? PASS_THROUGH
+          : -Errno.EINVAL;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns whether a transfer is aligned as far as its file's flags require. */
+  static boolean isAligned(FileTransfer transfer, boolean isRead) throws IOException {
+    if (!transfer.state().has(O_DIRECT) || transfer.length() == 0) {
+      return true;
+    }
+    if (isRead && transfer.position() >= Files.size(transfer.file())) {
+      return true; // The end of a file need not be aligned.
+    }
+    long bits = transfer.position();
+    for (IoVector.Part part : transfer.buffers().parts()) {
+      bits |= part.length() == 0 ? 0 : part.address() | part.length();
+    }
+    return bits % SECTOR_BYTES == 0;
   }
 }

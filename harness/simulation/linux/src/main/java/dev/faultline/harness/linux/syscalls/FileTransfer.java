@@ -42,33 +42,38 @@ record FileTransfer(
 
   /** Returns null if the file is not in the data directory, or the kernel will reject the call. */
   static @Nullable FileTransfer of(Call call) throws BadAddressException, IOException {
-    SystemCall syscall = call.syscall();
-    long fd = call.argument(syscall == COPY_FILE_RANGE ? 2 : 0);
+    return of(call, call.syscall(), call.arguments());
+  }
+
+  /** Like {@link #of(Call)}, for another call that is made on behalf of {@code call}. */
+  static @Nullable FileTransfer of(Call call, SystemCall syscall, long[] arguments)
+      throws BadAddressException, IOException {
+    long fd = arguments[syscall == COPY_FILE_RANGE ? 2 : 0];
     Path file = FdInfo.link(call, fd);
     if (!call.process().node().disk().hasFile(file)) {
       return null;
     }
     IoVector buffers =
         switch (syscall) {
-          case READ, PREAD64, WRITE, PWRITE64 -> IoVector.of(call.argument(1), call.argument(2));
-          case COPY_FILE_RANGE -> IoVector.of(0, call.argument(4) & Long.MAX_VALUE);
+          case READ, PREAD64, WRITE, PWRITE64 -> IoVector.of(arguments[1], arguments[2]);
+          case COPY_FILE_RANGE -> IoVector.of(0, arguments[4] & Long.MAX_VALUE);
           default ->
-              call.argument(2) < 0 || call.argument(2) > UIO_MAXIOV
+              arguments[2] < 0 || arguments[2] > UIO_MAXIOV
                   ? null
-                  : IoVector.read(call, call.argument(1), (int) call.argument(2));
+                  : IoVector.read(call, arguments[1], (int) arguments[2]);
         };
     long offset =
         switch (syscall) {
           case READ, READV, WRITE, WRITEV -> CURRENT;
           case COPY_FILE_RANGE ->
-              call.argument(3) == 0 ? CURRENT : Structs.readLong(call, call.argument(3));
-          default -> call.argument(3);
+              arguments[3] == 0 ? CURRENT : Structs.readLong(call, arguments[3]);
+          default -> arguments[3];
         };
     if (buffers == null || buffers.size() < 0 || offset < CURRENT) {
       return null;
     }
     FdInfo state = FdInfo.of(call.process(), fd);
-    long flags = syscall == PWRITEV2 ? call.argument(5) : 0;
+    long flags = syscall == PWRITEV2 ? arguments[5] : 0;
     // O_APPEND overrides even the offset of a pwrite(2).
     boolean appends =
         (state.has(O_APPEND) && (flags & RWF_NOAPPEND) == 0 && !READS.contains(syscall))

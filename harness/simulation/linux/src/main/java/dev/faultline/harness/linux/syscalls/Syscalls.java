@@ -40,12 +40,13 @@ public final class Syscalls {
     new UserCalls().registerIn(calls);
     new XattrCalls().registerIn(calls);
     new SharedMemoryCalls().registerIn(calls);
- new SemaphoreCalls(scheduler::nowNanos).registerIn(calls);
+    new SemaphoreCalls(scheduler::nowNanos).registerIn(calls);
     calls.register(new GetdentsCalls(scheduler::nowNanos), SystemCall.GETDENTS64);
     new ProcessCalls(world.lifecycle()).registerIn(calls);
     calls.register(new ChildWaitCalls(), SystemCall.WAIT4, SystemCall.WAITID);
     new FifoCalls().registerIn(calls);
-new DirectIoCalls().registerIn(calls);
+    new AioCalls(scheduler.forAnyThread()).registerIn(calls);
+    new DirectIoCalls().registerIn(calls);
     new DiskCalls(scheduler.forAnyThread()).registerIn(calls);
     new DirectoryEntryCalls().registerIn(calls);
     return world;

@@ -51,6 +51,8 @@ final class PollingBackoff {
           EPOLL_WAIT,
           EPOLL_PWAIT,
           EPOLL_PWAIT2,
+          SystemCall.IO_GETEVENTS,
+          SystemCall.IO_PGETEVENTS,
           WAIT4,
           NANOSLEEP,
           CLOCK_NANOSLEEP);

@@ -131,7 +131,7 @@ final class SeccompFilter {
    * simulator's control.
    */
   static final Set<SystemCall> UNSUPPORTED =
-      EnumSet.of(IO_URING_SETUP, IO_SETUP, USERFAULTFD, PERF_EVENT_OPEN, BPF);
+      EnumSet.of(IO_URING_SETUP, USERFAULTFD, PERF_EVENT_OPEN, BPF);
 
   // Classic BPF opcodes.
   private static final int LOAD = BPF_LD | BPF_W | BPF_ABS;

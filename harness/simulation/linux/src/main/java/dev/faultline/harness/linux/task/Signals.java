@@ -1,11 +1,5 @@
 package dev.faultline.harness.linux.task;
 
-import java.nio.file.Files;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
-import java.io.UncheckedIOException;
-
 import static dev.faultline.harness.linux.abi.Signal.SA_FLAGS;
 import static dev.faultline.harness.linux.abi.Signal.SA_HANDLER;
 import static dev.faultline.harness.linux.abi.Signal.SA_RESTART;
@@ -27,9 +21,14 @@ import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Errno;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,8 +58,10 @@ public final class Signals {
           SystemCall.NANOSLEEP,
           SystemCall.CLOCK_NANOSLEEP,
           SystemCall.PAUSE,
-SystemCall.SEMOP,
-SystemCall.SEMTIMEDOP,
+          SystemCall.IO_GETEVENTS,
+          SystemCall.IO_PGETEVENTS,
+          SystemCall.SEMOP,
+          SystemCall.SEMTIMEDOP,
           SystemCall.RT_SIGSUSPEND,
           SystemCall.RT_SIGTIMEDWAIT);
 
@@ -259,9 +260,10 @@ SystemCall.SEMTIMEDOP,
     long address =
         switch (call.syscall()) {
           case RT_SIGSUSPEND -> call.argument(0);
-case PPOLL -> call.argument(3);
+          case PPOLL -> call.argument(3);
           case EPOLL_PWAIT, EPOLL_PWAIT2 -> call.argument(4);
-          case PSELECT6 -> call.argument(5) == 0 ? 0 : Structs.readLong(call, call.argument(5));
+          case PSELECT6, IO_PGETEVENTS ->
+              call.argument(5) == 0 ? 0 : Structs.readLong(call, call.argument(5));
           default -> 0;
         };
     return address == 0 ? OptionalLong.empty() : OptionalLong.of(Structs.readLong(call, address));
