@@ -122,6 +122,10 @@ final class LinuxMachine implements NodeMachine {
                 .seed()
                 .fork("chance of " + setup.node() + ", life " + incarnation)
                 .random(),
+            surroundings
+                .seed()
+                .fork("rdrand of " + setup.node() + ", incarnation " + incarnation)
+                .random(),
             disk,
             view,
             surroundings.scheduler()::nowNanos,

@@ -43,7 +43,7 @@ class ConformanceIT {
         "processes",
         "signals",
         "suspend",
-"stops",
+        "stops",
         "time",
         "sockets",
         "epoll",
@@ -54,19 +54,19 @@ class ConformanceIT {
         "signalfd",
         "pipes",
         "fifos",
-"closing",
+        "closing",
         "inotify",
         "interfaces",
         "files",
         "locks",
         "aio",
-"transfers",
+        "transfers",
         "threads",
         "shared",
         "realtime",
         "mutexes",
         "semaphores",
-"pidfd",
+        "pidfd",
         "sigio",
         "attributes",
         "proc",
@@ -155,7 +155,9 @@ class ConformanceIT {
   void aPowerLossUndoesOnlyAsynchronousWritesThatWereNotSynced() throws Exception {
     String program = compile("aio").toString();
     Path data = Files.createDirectory(folder.resolve("data"));
-    var options = new OneProgram.Options(HostCheck.require(), List.of(Path.of(program)), /* losesPower= */ true);
+    var options =
+        new OneProgram.Options(
+            HostCheck.require(), List.of(Path.of(program)), /* losesPower= */ true);
 
     OneProgram.run(data, 1, NodeWatch.NONE, options, program);
 
@@ -219,6 +221,30 @@ class ConformanceIT {
             "generated rdtsc: a second has 1000 million ticks")
         .doesNotContain("busy-waiting");
     assertThat(OneProgram.run(folder, 1, program)).isEqualTo(first);
+  }
+
+  @Test
+  void theSeedDeterminesRdrandAndRdseed() throws IOException, InterruptedException {
+    String program = compile("rdrand").toString();
+    String library = program + ".so";
+    build(new ProcessBuilder("cc", "-w", "-shared", "-fPIC", "-o", library, program + ".c"));
+
+    OneProgram first = OneProgram.run(folder, 1, program, library);
+
+    String effects = ": carry 111, upper bits 0 ffffffffffff, constant 1122f0c70f483344";
+    assertThat(first.output())
+        .contains("executable" + effects, "library" + effects)
+        .doesNotContain("reproducible");
+    assertThat(OneProgram.run(folder, 1, program, library)).isEqualTo(first);
+    assertThat(
+            OneProgram.run(folder, 2, program, library)
+                .output()
+                .lines()
+                .filter(line -> !line.contains("carry")))
+        .hasSize(3)
+        .noneMatch(first.output()::contains);
+    assertThat(OneProgram.run(folder, 1, program).output())
+        .contains("generated code contains rdrand or rdseed; this run may not be reproducible");
   }
 
   private Path compile(String name) throws IOException, InterruptedException {

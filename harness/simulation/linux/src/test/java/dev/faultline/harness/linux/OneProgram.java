@@ -139,6 +139,7 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
               1,
               new LinuxClock(clock),
               chance.fork("chance").random(),
+              chance.fork("rdrand").random(),
               disk,
               new FileSystemView(options.confinement, directories, List.of(folder), options.inputs),
               scheduler::nowNanos,

@@ -31,6 +31,7 @@ public final class Elf {
   public static final int SIZEOF_ELF64_SHDR = 64;
   public static final int SH_TYPE = 4;
   public static final int SH_ADDR = 16;
+  public static final int SH_FLAGS = 8;
   public static final int SH_OFFSET = 24;
   public static final int SH_SIZE = 32;
   public static final int SH_LINK = 40;
@@ -47,6 +48,9 @@ public final class Elf {
 
   // Symbol type, in the low four bits of st_info.
   public static final int STT_FUNC = 2;
+
+  // The flag of a section that holds instructions.
+  public static final int SHF_EXECINSTR = 4;
 
   // Entry types of the auxiliary vector.
   public static final long AT_NULL = 0;

@@ -46,6 +46,7 @@ public final class Ptrace {
   public static final int RDI = 14;
   public static final int ORIG_RAX = 15;
   public static final int RIP = 16;
+  public static final int EFLAGS = 18;
   public static final int RSP = 19;
 
   // Size of struct user_regs_struct.

@@ -12,7 +12,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
@@ -28,6 +30,8 @@ public final class LinuxNode implements Owner {
   private final int slot;
   private final LinuxClock clock;
   private final RandomGenerator random;
+  private final RandomGenerator hardwareRandom;
+  private final Set<String> nondeterminism = new LinkedHashSet<>();
   private final LinuxDisk disk;
   private final FileSystemView view;
   private final WriteMonitor writeMonitor;
@@ -49,7 +53,8 @@ public final class LinuxNode implements Owner {
    *
    * @param slot its slot in the {@link SharedPage}
    * @param incarnation which start of the node this is, from 1; each gets a different range of pids
-   * @param random the source of all randomness that its programs read
+   * @param random the source of the randomness that its programs get from the kernel
+   * @param hardwareRandom the source of RDRAND and RDSEED
    * @param nowNanos supplies the world time
    * @param log the file that receives standard output and standard error
    * @param exited receives the main process's wait status if it exits by itself
@@ -60,6 +65,7 @@ public final class LinuxNode implements Owner {
       int incarnation,
       LinuxClock clock,
       RandomGenerator random,
+      RandomGenerator hardwareRandom,
       LinuxDisk disk,
       FileSystemView view,
       LongSupplier nowNanos,
@@ -69,6 +75,7 @@ public final class LinuxNode implements Owner {
     this.slot = slot;
     this.clock = clock;
     this.random = random;
+    this.hardwareRandom = hardwareRandom;
     this.disk = disk;
     this.view = view;
     this.log = log;
@@ -94,6 +101,10 @@ public final class LinuxNode implements Owner {
 
   public RandomGenerator random() {
     return random;
+  }
+
+  RandomGenerator hardwareRandom() {
+    return hardwareRandom;
   }
 
   public LinuxDisk disk() {
@@ -243,11 +254,20 @@ public final class LinuxNode implements Owner {
   void reportBusyLoop(String address) {
     if (!hasBusyLoops) {
       hasBusyLoops = true;
-      appendToLog(
-          "preempted a thread that was busy-waiting at address 0x"
-              + address
-              + "; this run may not be reproducible from its seed");
+      reportNondeterminism("preempted a thread that was busy-waiting at address 0x" + address);
     }
+  }
+
+  /** Records and logs, once, a reason why the seed may not reproduce this run. */
+  void reportNondeterminism(String reason) {
+    if (nondeterminism.add(reason)) {
+      appendToLog(reason + "; this run may not be reproducible from its seed");
+    }
+  }
+
+  /** Returns the reasons why the seed may not reproduce what this node did. */
+  public List<String> nondeterminism() {
+    return List.copyOf(nondeterminism);
   }
 
   /** Returns the unsupported features and the writes that this node was refused. */

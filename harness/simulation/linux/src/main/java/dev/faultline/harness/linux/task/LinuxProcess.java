@@ -37,6 +37,7 @@ public final class LinuxProcess {
   private int lastEpollFd;
   private final GoIoFastPath goFastPath;
   private boolean isGo;
+  private boolean generatesCode;
   private int hostPid;
   private final ResourceLimits limits;
   private final GroupStop groupStop = new GroupStop();
@@ -56,6 +57,7 @@ public final class LinuxProcess {
     this.addressSpace = addressSpace;
     this.rdtscLengths = parent == null ? Map.of() : parent.rdtscLengths;
     this.isGo = parent != null && parent.isGo;
+    this.generatesCode = parent != null && parent.generatesCode;
     this.pgid = parent == null ? pid : parent.pgid;
     this.sid = parent == null ? pid : parent.sid;
     this.tracedFdLimit = parent == null ? 0 : parent.tracedFdLimit;
@@ -234,6 +236,15 @@ public final class LinuxProcess {
     return rdtscLengths.getOrDefault(address, 0);
   }
 
+  /** Returns whether the process has had executable memory that it can write to. */
+  boolean generatesCode() {
+    return generatesCode;
+  }
+
+  void markGeneratesCode() {
+    generatesCode = true;
+  }
+
   // Stops and pauses.
 
   /** Returns the job-control state. */
@@ -302,7 +313,7 @@ public final class LinuxProcess {
     this.hasExited = true;
     this.status = status;
     fds.closeAll();
- node.disk().semaphores().values().forEach(set -> set.undo(pid));
+    node.disk().semaphores().values().forEach(set -> set.undo(pid));
     pidFds.forEach(PidFd::onExit);
   }
 

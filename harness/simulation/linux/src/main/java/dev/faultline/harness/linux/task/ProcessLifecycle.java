@@ -31,6 +31,7 @@ public final class ProcessLifecycle {
   private final ProgramLauncher launcher = new ProgramLauncher(library);
   private final Signals signals;
   private final ExecSetup execSetup;
+  private final HardwareRandom hardwareRandom = new HardwareRandom();
   private final SharedPage page;
 
   ProcessLifecycle(LinuxWorld world, SharedPage page) {
@@ -65,6 +66,7 @@ public final class ProcessLifecycle {
         launcher.start(command, environment, node.log(), node.view(), List.of(page.file()));
     LinuxThread first = add(LinuxProcess.createMain(node), tracee);
     execSetup.prepare(first, folder);
+    hardwareRandom.onExec(first);
     world.makeReady(first);
   }
 
@@ -95,7 +97,8 @@ public final class ProcessLifecycle {
     int signal = 0;
     while (true) {
       int stop =
-          thread.takeDeferredExec() ? exec(thread)
+          thread.takeDeferredExec()
+              ? exec(thread)
               : thread.tracee.resume(Tracee.Until.SECCOMP, signal);
       signal = 0;
       if (world.absorbsStop(thread, stop)) {
@@ -105,6 +108,9 @@ public final class ProcessLifecycle {
         thread.beginCall();
         if (thread.isKnown() && SeccompFilter.UNSUPPORTED.contains(thread.syscall())) {
           thread.complete(SyscallTable.refuse(thread));
+          continue;
+        }
+        if (thread.isKnown() && hardwareRandom.intercept(thread)) {
           continue;
         }
         if (thread.isKnown() && MappingMonitor.observeUnscheduled(thread)) {
@@ -118,6 +124,9 @@ public final class ProcessLifecycle {
           }
           continue;
         }
+      }
+      if (HardwareRandom.emulate(thread, stop)) {
+        continue;
       }
       world.applyFastPathEffects(thread);
       if (stop != Tracee.SECCOMP_STOP) {
@@ -301,6 +310,7 @@ public final class ProcessLifecycle {
     thread.setClearChildTid(0);
     process.exec();
     execSetup.prepare(thread, null);
+    hardwareRandom.onExec(thread);
     releaseVforkParent(process);
   }
 
@@ -311,6 +321,7 @@ public final class ProcessLifecycle {
     LinuxProcess process = thread.process();
     int status = (int) thread.tracee.eventMessage();
     if (process.threads().size() == 1 || thread.exitsWholeProcess()) {
+      HardwareRandom.reportUnpatched(process);
       releaseRobustFutexes(process);
       terminate(process, status);
       return;
@@ -385,6 +396,7 @@ public final class ProcessLifecycle {
   /** Kills a process with SIGKILL and waits for it to exit. */
   public void kill(LinuxProcess process) {
     if (!process.hasExited()) {
+      HardwareRandom.reportUnpatched(process);
       releaseRobustFutexes(process);
       library.call(SystemCall.KILL, process.hostPid(), SIGKILL, 0);
       terminate(process, SIGKILL);

@@ -12,6 +12,7 @@ import static dev.faultline.harness.linux.abi.Fcntl.O_DIRECT;
 import static dev.faultline.harness.linux.abi.Ioctl.IOC_IN;
 import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
 import static dev.faultline.harness.linux.abi.Mman.MS_SYNC;
+import static dev.faultline.harness.linux.abi.Mman.PROT_EXEC;
 import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
 import static dev.faultline.harness.linux.abi.Seccomp.AUDIT_ARCH_X86_64;
 import static dev.faultline.harness.linux.abi.Seccomp.BPF_ABS;
@@ -40,6 +41,7 @@ import dev.faultline.harness.simulation.kernel.Errno;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -178,6 +180,9 @@ final class SeccompFilter {
     add(code, JUMP_IF_EQUAL, 1, 0, AUDIT_ARCH_X86_64);
     add(code, RETURN, 0, 0, SECCOMP_RET_ERRNO | Errno.ENOSYS);
     add(code, LOAD, 0, 0, SECCOMP_DATA_NR);
+    for (SystemCall each : List.of(MMAP, MPROTECT, PKEY_MPROTECT)) { // For HardwareRandom.
+      traceOnlyWithFlag(code, each, 2, PROT_EXEC);
+    }
     Set<SystemCall> allowed = EnumSet.copyOf(UNSCHEDULED);
     allowed.removeIf(call -> isMonitored(call, confinement));
     returnIfOneOf(code, allowed, SECCOMP_RET_ALLOW);

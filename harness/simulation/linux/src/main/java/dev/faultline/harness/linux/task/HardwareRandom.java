@@ -1,0 +1,230 @@
+package dev.faultline.harness.linux.task;
+
+import static dev.faultline.harness.linux.abi.Mman.MAP_ANONYMOUS;
+import static dev.faultline.harness.linux.abi.Mman.MAP_SHARED;
+import static dev.faultline.harness.linux.abi.Mman.PAGE_SIZE;
+import static dev.faultline.harness.linux.abi.Mman.PROT_EXEC;
+import static dev.faultline.harness.linux.abi.Mman.PROT_WRITE;
+import static dev.faultline.harness.linux.abi.Ptrace.EFLAGS;
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
+import static dev.faultline.harness.linux.abi.Signal.SIGILL;
+import static dev.faultline.harness.linux.abi.SystemCall.MMAP;
+import static dev.faultline.harness.linux.abi.SystemCall.MPROTECT;
+import static dev.faultline.harness.linux.abi.SystemCall.PKEY_MPROTECT;
+
+import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.trace.MemoryRegion;
+import dev.faultline.harness.linux.trace.RdrandScanner;
+import dev.faultline.harness.linux.trace.Tracee;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Makes RDRAND and RDSEED return values that derive from the seed.
+ *
+ * <p>A process cannot trap these instructions, and hiding them from CPUID works only on some hosts,
+ * on which programs would then take other paths. They are therefore replaced when code becomes
+ * executable: at execve(2), mmap(2) and mprotect(2). Changing one byte turns them into UD1 with the
+ * same operand, which raises SIGILL.
+ *
+ * <p>Code can also be written to memory that is already executable. Such memory is searched when
+ * the process ends, and a match is reported as a source of nondeterminism.
+ */
+final class HardwareRandom {
+
+  private static final byte UD1_OPCODE = (byte) 0xb9;
+
+  /** The longest form: two prefixes, two opcode bytes and ModRM. */
+  private static final int MAX_INSTRUCTION_BYTES = 5;
+
+  /** The words of {@code struct user_regs_struct}, in the order of the registers' encoding. */
+  private static final int[] REGISTERS = {10, 11, 12, 5, 19, 4, 13, 14, 9, 8, 7, 6, 3, 2, 1, 0};
+
+  private static final long CARRY_FLAG = 1;
+
+  /** The flags OF, SF, ZF, AF, PF and CF. */
+  private static final long STATUS_FLAGS = 0x8d5;
+
+  private record FileVersion(Object inode, FileTime modified) {}
+
+  /** The offsets of the instructions in each file that has been mapped so far. */
+  private final Map<FileVersion, List<Long>> offsets = new LinkedHashMap<>();
+
+  // Patching.
+
+  /** Patches the executable of a process that has just called execve(2). */
+  void onExec(LinuxThread thread) {
+    try {
+      Path program = FdInfo.procPath(thread.process(), "exe");
+      if (!offsetsIn(program).isEmpty()) {
+        String name = Files.readSymbolicLink(program).toString();
+        for (MemoryRegion each : MemoryRegion.of(thread.tracee.tid())) {
+          if (each.isExecutable() && each.name().equals(name)) {
+            patchFile(thread, program, each.start(), each.length(), each.offset());
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Observes a call if it makes memory executable. Returns true if the call is then done with. The
+   * scheduler does not see it, so that the schedule is the same as without the stop.
+   */
+  boolean intercept(LinuxThread thread) {
+    SystemCall call = thread.syscall();
+    long protection = thread.argument(2);
+    if ((call != MMAP && call != MPROTECT && call != PKEY_MPROTECT)
+        || (protection & PROT_EXEC) == 0) {
+      return false;
+    }
+    boolean isWritable = (protection & PROT_WRITE) != 0;
+    boolean isShared = call == MMAP && (thread.argument(3) & MAP_SHARED) != 0;
+    if (isWritable || isShared) {
+      thread.process().markGeneratesCode();
+    }
+    if (thread.process().node().disk().tracksWrites() && (call == MMAP ? isShared : isWritable)) {
+      return false; // The crash model has to see it.
+    }
+    try {
+      if (call == MMAP && !isShared && (thread.argument(3) & MAP_ANONYMOUS) == 0) {
+        long address = thread.inject(MMAP, thread.arguments());
+        if (address >= 0) {
+          patchFile(
+              thread,
+              FdInfo.link(thread, thread.argument(4)),
+              address,
+              thread.argument(1),
+              thread.argument(5));
+        }
+        thread.complete(address);
+        return true;
+      }
+      if (call != MMAP && !isWritable) {
+        patchGenerated(thread, thread.argument(0), thread.argument(1));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    thread.endCall();
+    return true;
+  }
+
+  private List<Long> offsetsIn(Path file) throws IOException {
+    BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+    FileVersion version = new FileVersion(attributes.fileKey(), attributes.lastModifiedTime());
+    List<Long> found = offsets.get(version);
+    if (found == null) {
+      found = attributes.isRegularFile() ? RdrandScanner.inFile(file) : List.of();
+      offsets.put(version, found);
+    }
+    return found;
+  }
+
+  private void patchFile(LinuxThread thread, Path file, long address, long length, long offset)
+      throws IOException {
+    for (long each : offsetsIn(file)) {
+      if (each >= offset && each + 1 < offset + length) {
+        patch(thread, address + each - offset);
+      }
+    }
+  }
+
+  /** Patches the code in a range that is about to become executable, and not writable. */
+  private static void patchGenerated(LinuxThread thread, long address, long length)
+      throws IOException {
+    if (address < 0
+        || address % PAGE_SIZE != 0
+        || length <= 0
+        || address + length + PAGE_SIZE < 0) {
+      return; // The kernel rejects the call.
+    }
+    long end = address + Math.ceilDiv(length, PAGE_SIZE) * PAGE_SIZE;
+    for (long each : find(thread, new MemoryRegion(address, end, "rw-p", 0, ""))) {
+      patch(thread, each);
+    }
+  }
+
+  private static void patch(LinuxThread thread, long instruction) {
+    long word = (instruction + 1) & -Long.BYTES; // An aligned word cannot leave the mapping.
+    byte[] code = new byte[Long.BYTES];
+    if (thread.tracee.readSome(word, code) == code.length) {
+      code[(int) (instruction + 1 - word)] = UD1_OPCODE;
+      thread.tracee.patch(word, code);
+    }
+  }
+
+  private static List<Long> find(LinuxThread thread, MemoryRegion region) throws IOException {
+    List<Long> addresses = new ArrayList<>();
+    for (MemoryRegion.Pages pages : region.touchedPages(thread.tracee.tid())) {
+      byte[] code = new byte[pages.length()];
+      thread.tracee.readSome(pages.address(), code);
+      RdrandScanner.in(code).forEach(index -> addresses.add(pages.address() + index));
+    }
+    return addresses;
+  }
+
+  /** Reports instructions that a process, which is about to end, has generated unobserved. */
+  static void reportUnpatched(LinuxProcess process) {
+    if (!process.generatesCode() || process.threads().isEmpty()) {
+      return;
+    }
+    LinuxThread thread = process.threads().getFirst();
+    try {
+      for (MemoryRegion each : MemoryRegion.of(thread.tracee.tid())) {
+        if (each.isExecutable()
+            && (each.isWritable() || each.isShared())
+            && !find(thread, each).isEmpty()) {
+          process.node().reportNondeterminism("generated code contains rdrand or rdseed");
+          return;
+        }
+      }
+    } catch (IOException _) {
+      // The process has been killed from outside.
+    }
+  }
+
+  // Emulation.
+
+  /**
+   * Executes the instruction that raised {@code signal}, if it is a replaced one. Returns whether
+   * it did.
+   */
+  static boolean emulate(LinuxThread thread, int signal) {
+    if (signal != SIGILL) {
+      return false;
+    }
+    Tracee tracee = thread.tracee;
+    tracee.readRegisters();
+    byte[] code = new byte[MAX_INSTRUCTION_BYTES];
+    tracee.readSome(tracee.get(RIP), code);
+    int at = RdrandScanner.prefixLength(code, 0);
+    if (code[at] != 0x0f || code[at + 1] != UD1_OPCODE || (code[at + 2] & 0xf0) != 0xf0) {
+      return false;
+    }
+    int rex = at > 0 && code[at - 1] != 0x66 ? code[at - 1] : 0;
+    int register = REGISTERS[(rex & 1) << 3 | (code[at + 2] & 7)];
+    long value = thread.process().node().hardwareRandom().nextLong();
+    if ((rex & 8) == 0) { // Writing 32 bits clears the rest of a register, and writing 16 keeps it.
+      value =
+          code[0] == 0x66
+              ? (tracee.get(register) & ~0xffffL) | (value & 0xffff)
+              : value & 0xffffffffL;
+    }
+    tracee.set(register, value);
+    tracee.set(EFLAGS, (tracee.get(EFLAGS) & ~STATUS_FLAGS) | CARRY_FLAG);
+    tracee.set(RIP, tracee.get(RIP) + at + 3);
+    tracee.writeRegisters();
+    return true;
+  }
+}

@@ -1,0 +1,116 @@
+package dev.faultline.harness.linux.trace;
+
+/**
+ * Finds the length of x86-64 instructions. Opcodes that applications do not use count as invalid,
+ * so that data soon fails to decode. See the opcode maps in the Intel SDM, volume 2, appendix A.
+ */
+final class InstructionDecoder {
+
+  /*
+   * Each character says what follows an opcode:
+   *   .  nothing       m  ModRM           b  imm8          B  ModRM and imm8
+   *   w  imm16         z  imm16 or 32     Z  ModRM and z   v  imm16, 32 or 64
+   *   d  rel32         o  an address      f  ModRM, and an immediate for TEST
+   *   x  invalid       p  legacy prefix   r  REX prefix    V  VEX or EVEX prefix
+   *   2  a second byte 8  the map 0F 38   A  the map 0F 3A
+   */
+  private static final String ONE_BYTE =
+      """
+      mmmmbzxxmmmmbzx2 mmmmbzxxmmmmbzxx mmmmbzpxmmmmbzpx mmmmbzpxmmmmbzpx
+      rrrrrrrrrrrrrrrr ................ xxVmppppzZbBxxxx bbbbbbbbbbbbbbbb
+      BZxBmmmmmmmmxmxm ..........x..... oooo....bz...... bbbbbbbbvvvvvvvv
+      BBw.VVBZx.xx.bxx mmmmxxxxmmmmmmmm bbbbxxxxddxbxxxx pxpp..ff..xx..mm
+      """
+          .replaceAll("\\s", "");
+
+  private static final String TWO_BYTES =
+      """
+      xmxxx.xxxxx.xmxx mmmmmmmmmmmmmmmm xxxxxxxxmmmmmmmm x.xxxxxx8xAxxxxx
+      mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm BBBBmmm.xxxxmmmm
+      dddddddddddddddd mmmmmmmmmmmmmmmm xx.mBmxxxxxmBmmm mmxmxxmmmmBmmmmm
+      mmBmBBBm........ mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmm mmmmmmmmmmmmmmmx
+      """
+          .replaceAll("\\s", "");
+
+  private static final int MAX_BYTES = 15;
+
+  private static final int OPERAND_SIZE = 0x66;
+  private static final int REX_W = 0x08;
+
+  private InstructionDecoder() {}
+
+  /** Returns the length of the instruction at {@code start}, or 0 if it is invalid or cut off. */
+  static int length(byte[] code, int start) {
+    if (start + 1 < code.length && code[start] == 0 && code[start + 1] == 0) {
+      return 0; // Padding, although it is a valid ADD.
+    }
+    int at = start;
+    int operandBytes = 4;
+    for (; ONE_BYTE.charAt(get(code, at)) == 'p' && at - start < MAX_BYTES; at++) {
+      operandBytes = get(code, at) == OPERAND_SIZE ? 2 : operandBytes;
+    }
+    if (ONE_BYTE.charAt(get(code, at)) == 'r') {
+      operandBytes = (get(code, at++) & REX_W) != 0 ? 8 : operandBytes;
+    }
+    int opcode = get(code, at++);
+    char form = ONE_BYTE.charAt(opcode);
+    if (form == '2') {
+      form = TWO_BYTES.charAt(get(code, at++));
+      if (form == '8' || form == 'A') {
+        form = form == '8' ? 'm' : 'B';
+        at++;
+      }
+    } else if (form == 'V') { // C5 has one more byte, C4 two, and 62 three.
+      int map = opcode == 0xc5 ? 1 : get(code, at) & (opcode == 0xc4 ? 0x1f : 0x07);
+      at += opcode == 0xc5 ? 1 : opcode == 0xc4 ? 2 : 3;
+      form = vectorForm(map, get(code, at++));
+    }
+    int rest = operandLength(code, at, form, opcode, operandBytes);
+    return rest < 0 || at + rest > Math.min(code.length, start + MAX_BYTES) ? 0 : at + rest - start;
+  }
+
+  private static char vectorForm(int map, int opcode) {
+    return switch (map) {
+      case 1 -> opcode == 0x77 ? '.' : TWO_BYTES.charAt(opcode) == 'B' ? 'B' : 'm';
+      case 2, 5, 6 -> 'm';
+      case 3 -> 'B';
+      default -> 'x';
+    };
+  }
+
+  /** Returns the number of bytes that follow an opcode, or -1 if it is invalid. */
+  private static int operandLength(byte[] code, int at, char form, int opcode, int operandBytes) {
+    int immediateBytes = Math.min(operandBytes, 4);
+    return switch (form) {
+      case '.' -> 0;
+      case 'b' -> 1;
+      case 'w' -> 2;
+      case 'z' -> immediateBytes;
+      case 'v' -> operandBytes;
+      case 'd' -> 4;
+      case 'o' -> 8;
+      case 'm' -> modRmLength(code, at);
+      case 'B' -> modRmLength(code, at) + 1;
+      case 'Z' -> modRmLength(code, at) + immediateBytes;
+      case 'f' ->
+          modRmLength(code, at)
+              + ((get(code, at) & 0x30) != 0 ? 0 : opcode == 0xf6 ? 1 : immediateBytes);
+      default -> -1;
+    };
+  }
+
+  /** Returns the length of a ModRM byte with its SIB byte and displacement. */
+  private static int modRmLength(byte[] code, int at) {
+    int mod = get(code, at) >> 6;
+    int rm = get(code, at) & 7;
+    if (mod == 3) {
+      return 1;
+    }
+    int base = rm == 4 ? get(code, at + 1) & 7 : rm;
+    return (rm == 4 ? 2 : 1) + (mod == 1 ? 1 : mod == 2 || base == 5 ? 4 : 0);
+  }
+
+  private static int get(byte[] code, int at) {
+    return at < code.length ? code[at] & 0xff : 0;
+  }
+}
