@@ -10,6 +10,7 @@ arguments: [--jetstream, --store_dir, "{data}", --server_name, "{node}", --addr,
 environment:
   ANTITHESIS_OUTPUT_DIR: ""  # left unset in simulations, so that the seeds in docs/findings reproduce
 peers: direct
+simulated-hosts: shared  # so that the seeds in docs/findings reproduce
 run: {nodes: 3, workload: set, faults: [kill, pause]}
 
 libraries: ["io.nats:jnats:2.26.2"]

@@ -24,6 +24,7 @@ files:
     cluster_partition_handling = pause_minority
     {cluster:cluster_formation.classic_config.nodes.INDEX = NODE@127.0.0.1}
 peers: names
+simulated-hosts: shared  # so that the seeds in docs/findings reproduce
 run: {nodes: 3, workload: queue, duplicates: allowed, faults: [kill, pause, partition], concurrency: 12, rate: 100, timeout: 4s}
 
 libraries: ["com.rabbitmq:amqp-client:5.38.0"]

@@ -163,6 +163,11 @@ public interface SystemUnderTest extends SystemDriver {
     return Optional.empty();
   }
 
+  /** Returns whether simulated nodes have hosts of their own. By default they share one. */
+  default SimulatedHosts simulatedHosts() {
+    return SimulatedHosts.SHARED;
+  }
+
   /** Returns the image of a node's container; empty if there is none. */
   Optional<ContainerImage> image(SystemOptions options);
 

@@ -13,6 +13,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.PeerRouting;
 import dev.faultline.harness.system.ProgramKind;
 import dev.faultline.harness.system.SetupStep;
+import dev.faultline.harness.system.SimulatedHosts;
 import dev.faultline.harness.system.StartStage;
 import dev.faultline.harness.system.SystemDriver;
 import dev.faultline.harness.system.SystemOptions;
@@ -60,6 +61,7 @@ import javax.net.ssl.SSLContext;
  * @param simulatedAs the simulator to use, if the file specifies one
  * @param huntVariants the configurations that hunts choose from
  * @param maintenance the maintenance operations that the file defines
+ * @param simulatedHosts how simulated nodes are addressed
  * @param customFaults the custom faults that the file defines
  * @param setup the steps that prepare running nodes
  * @param where the position of its keys
@@ -86,6 +88,7 @@ record DescribedSystem(
     Optional<ProgramKind> simulatedAs,
     Variants huntVariants,
     List<Maintenance> maintenance,
+    SimulatedHosts simulatedHosts,
     List<FileFault> customFaults,
     List<FileSetup> setup,
     String where)
@@ -159,6 +162,7 @@ record DescribedSystem(
         simulatedAs,
         huntVariants,
         maintenance,
+        simulatedHosts,
         customFaults,
         setup,
         where);

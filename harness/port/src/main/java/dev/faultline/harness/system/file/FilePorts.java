@@ -1,6 +1,8 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.Streams;
 import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.system.SimulatedHosts;
 import dev.faultline.nemeses.NearestName;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -18,6 +20,8 @@ record FilePorts(Map<String, Integer> numbers) {
   private static final int STANDARD_CLIENT_PORT = 2379;
   private static final int STANDARD_PEER_PORT = 2380;
   private static final int HIGHEST = 65_535;
+  private static final List<String> CLIENT_PORT_VARIABLES =
+      List.of("client", "client.port", "advertised-client", "advertised-client.port");
   private static final List<String> COMMON = List.of("client", "peer", FileTemplates.METRICS);
 
   /**
@@ -64,6 +68,25 @@ record FilePorts(Map<String, Integer> numbers) {
 
   boolean hasMetrics() {
     return numbers.containsKey(FileTemplates.METRICS);
+  }
+
+  /**
+   * Parses how simulated nodes are addressed. A program that is not told its client port can only
+   * listen on the declared one, so its nodes are separate by default.
+   *
+   * @param launch the templates of the nodes' command, environment and files
+   */
+  SimulatedHosts simulatedHosts(YamlNode.Mapping keys, Iterable<Template> launch) {
+    boolean hasFixedPort =
+        numbers.containsKey("client")
+            && Streams.stream(launch)
+                .noneMatch(template -> CLIENT_PORT_VARIABLES.stream().anyMatch(template::uses));
+    SimulatedHosts.Mode mode =
+        keys.text(SystemFile.SIMULATED_HOSTS)
+            .map(text ->
+                text.choice(List.of(SimulatedHosts.Mode.values()), SimulatedHosts.Mode::word))
+            .orElse(hasFixedPort ? SimulatedHosts.Mode.SEPARATE : SimulatedHosts.Mode.FORWARDED);
+    return new SimulatedHosts(mode, client(), peer(), metrics());
   }
 
   /** Returns the additional peer ports. */

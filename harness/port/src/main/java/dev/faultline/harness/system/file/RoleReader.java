@@ -50,7 +50,8 @@ record RoleReader(
           "tls",
           "clock",
           "members",
-          SystemFile.SIMULATED_AS);
+          SystemFile.SIMULATED_AS,
+          SystemFile.SIMULATED_HOSTS);
 
   /** The top-level keys that the client role does not inherit. */
   private static final List<String> OF_THE_FILE =

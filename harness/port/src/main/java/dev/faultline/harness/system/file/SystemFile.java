@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 public final class SystemFile {
 
   static final String SIMULATED_AS = "simulated-as";
+  static final String SIMULATED_HOSTS = "simulated-hosts";
 
   static final List<String> KEYS =
       List.of(
@@ -51,6 +52,7 @@ public final class SystemFile {
           FileVariants.VARIANTS,
           FileVariants.PROBE,
           FileVariants.SNAPSHOT_AFTER,
+          SIMULATED_HOSTS,
           RoleLayout.ROLES,
           RoleLayout.CLIENTS,
           FileSetup.KEY,

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.file;
 
+import com.google.common.collect.Iterables;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.HealthCheck;
@@ -142,12 +143,14 @@ final class SystemReader {
     }
     FileRules rules = FileRules.read(keys, roleNames);
     SystemDriver driver = clients.read(file, keys, rules, options);
+    List<Template> program =
+        templates.ofProgram(FileTemplates.located(keys.list("program")), List.of());
     return new DescribedSystem(
         name,
         keys.text("description").map(YamlNode.Text::value).orElse("described in " + file),
         Optional.ofNullable(known.get(Template.VERSION)),
         image,
-        templates.ofProgram(FileTemplates.located(keys.list("program")), List.of()),
+        program,
         words,
         options.keySet(),
         files,
@@ -164,6 +167,10 @@ final class SystemReader {
         simulatedAs(),
         FileVariants.read(keys, options.keySet()),
         FileMaintenance.all(keys, templates, directory, driver),
+        ports.simulatedHosts(
+            keys,
+            Iterables.concat(
+                program, words.arguments(), words.environment().values(), files.values())),
         FileFault.all(keys, templates, directory),
         FileSetup.all(keys, templates, directory),
         keys.where());

@@ -19,7 +19,6 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
 import dev.faultline.harness.simulation.VirtualCluster;
-import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
 import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.system.ClientEndpoint;
@@ -72,8 +71,6 @@ public final class ProgramCluster extends VirtualCluster {
 
   /** The wall-clock time at which every simulation of programs starts. */
   public static final Instant EPOCH = Instant.parse("2024-01-01T00:00:00Z");
-
-  private static final int FIRST_PORT = 20_000;
 
   /** The suffix of a program's output directory. Its data directory has no suffix. */
   private static final String OUTPUT = ".output";
@@ -247,16 +244,16 @@ public final class ProgramCluster extends VirtualCluster {
   public void prepare(List<String> names, MachineFactory factory, String remark)
       throws EnvironmentException, IOException {
     try {
-      Map<String, InetSocketAddress> clients = addresses(names, 0);
-      Map<String, InetSocketAddress> metrics = addresses(names, 2);
-      addNodes(names, clients, metrics, factory);
+      AddressPlan plan = new AddressPlan(system, names);
+      plan.addHostsTo(clientHost.network());
+      addNodes(plan, factory);
       Set<String> remarks = new LinkedHashSet<>(List.of(remark));
       nodes.values().forEach(node -> remarks.addAll(node.machine.differences()));
       remarks.forEach(events::progress);
       clientHost.start(
           new ClientHost.Setup(
-              clients,
-              Maps.filterKeys(metrics, node -> system.systemOf(node).servesMetrics()),
+              plan.clients(),
+              Maps.filterKeys(plan.metrics(), node -> system.systemOf(node).servesMetrics()),
               scratch.path().resolve(ClientHost.NAME),
               output(ClientHost.NAME),
               log(ClientHost.NAME)));
@@ -271,24 +268,13 @@ public final class ProgramCluster extends VirtualCluster {
     }
   }
 
-  private void addNodes(
-      List<String> names,
-      Map<String, InetSocketAddress> clients,
-      Map<String, InetSocketAddress> metrics,
-      MachineFactory factory)
+  private void addNodes(AddressPlan plan, MachineFactory factory)
       throws EnvironmentException, IOException {
-    Map<String, InetSocketAddress> peers = addresses(names, 1);
-
-    Map<String, Map<String, Integer>> more = // These follow the metrics port.
-        FirstStart.morePorts(
-            system,
-            names,
-            (port, node) ->
-                FIRST_PORT
-                    + 10 * names.indexOf(node)
-                    + 3
-                    + List.copyOf(system.systemOf(node).morePorts().keySet()).indexOf(port));
-    for (String name : names) {
+    Map<String, InetSocketAddress> clients = plan.clients();
+    Map<String, InetSocketAddress> peers = plan.peers();
+    Map<String, InetSocketAddress> metrics = plan.metrics();
+    Map<String, Map<String, Integer>> more = FirstStart.morePorts(system, plan.nodes(), plan::port);
+    for (String name : plan.nodes()) {
       NodeAddresses addresses =
           addresses(name, clients, peers, metrics, scratch.path().resolve(name))
               .withMorePorts(more);
@@ -386,18 +372,6 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public Map<String, Path> assertions() {
     return Collections.unmodifiableMap(assertions);
-  }
-
-  /**
-   * Returns an address for each node. Each node has a block of ten ports, in which {@code use} is
-   * the offset.
-   */
-  private static Map<String, InetSocketAddress> addresses(List<String> names, int use) {
-    Map<String, InetSocketAddress> addresses = new LinkedHashMap<>();
-    for (String name : names) {
-      addresses.put(name, LoopbackNetwork.loopback(FIRST_PORT + 10 * addresses.size() + use));
-    }
-    return addresses;
   }
 
   private static NodeAddresses addresses(
