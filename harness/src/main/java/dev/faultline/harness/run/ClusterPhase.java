@@ -21,8 +21,11 @@ import dev.faultline.workloads.jetcd.JetcdClientFactory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -65,12 +68,19 @@ record ClusterPhase(
    * @param errorTable the rules by which the clients classified errors
    * @param systemVersion the version reported by a node; empty if none reported one
    * @param health the harness's own scheduling delays and GC pauses while the clients ran
+   * @param nondeterminism the reasons why the seed may not reproduce a simulated run
    */
   record Result(
       List<String> clientDefects,
       List<RunResults.ErrorRow> errorTable,
       Optional<String> systemVersion,
-      HarnessHealth health) {}
+      HarnessHealth health,
+      List<String> nondeterminism) {
+
+    Result withNondeterminism(Collection<String> reasons) {
+      return new Result(clientDefects, errorTable, systemVersion, health, List.copyOf(reasons));
+    }
+  }
 
   /**
    * Starts the cluster, runs the clients and faults, and stops the cluster. The returned stage
@@ -78,20 +88,22 @@ record ClusterPhase(
    * any thread.
    */
   CompletionStage<Result> carryOut() {
+    Events events = new Events();
     return CompletableFuture.completedFuture(null)
-        .thenComposeAsync(unused -> start(), environment.scheduler()::post)
+        .thenComposeAsync(unused -> start(events), environment.scheduler()::post)
         .thenCompose(
-            cluster -> environment.blocking().using(() -> cluster, this::withCluster, this::close));
+            cluster -> environment.blocking().using(() -> cluster, this::withCluster, this::close))
+        .thenApply(result -> result.withNondeterminism(events.nondeterminism));
   }
 
-  private CompletionStage<ManagedCluster> start() {
+  private CompletionStage<ManagedCluster> start(Events events) {
     listener.phase(
         "starting %s of %s"
             .formatted(
                 Counted.of(request.scenario().cluster().nodes(), "node"), request.system().name()));
     return new ClusterStart(
             environment,
-            new Events(),
+            events,
             request.startStages(),
             request.scenario().startTimeout(),
             interruptions.interrupted())
@@ -207,7 +219,8 @@ record ClusterPhase(
                 defects,
                 clients instanceof JetcdClientFactory ? RunReport.etcdErrors() : List.of(),
                 version,
-                environment.health()));
+                environment.health(),
+                List.of()));
   }
 
   /**
@@ -238,6 +251,13 @@ record ClusterPhase(
   }
 
   private final class Events implements ClusterEvents {
+
+    private final Set<String> nondeterminism = new LinkedHashSet<>();
+
+    @Override
+    public void mayNotReproduce(String why) {
+      nondeterminism.add(why);
+    }
 
     @Override
     public void exited(NodeExit exit) {

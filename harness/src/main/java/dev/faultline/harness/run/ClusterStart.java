@@ -229,6 +229,11 @@ record ClusterStart(
     }
 
     @Override
+    public void mayNotReproduce(String why) {
+      later.mayNotReproduce(why);
+    }
+
+    @Override
     public synchronized void lost(String why) {
       if (handedOver) {
         later.lost(why);

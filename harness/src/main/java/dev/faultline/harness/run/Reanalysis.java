@@ -62,8 +62,14 @@ public final class Reanalysis {
               .check(new Recording(history, directory.logs()));
     }
     Verdict verdict = CheckerSuite.verdict(results, history);
-    return new RunReport(
-        facts(directory, scenario), directory, history, results, verdict, ExitCode.of(verdict));
+    return DeterminismWarning.restore(
+        new RunReport(
+            facts(directory, scenario),
+            directory,
+            history,
+            results,
+            verdict,
+            ExitCode.of(verdict)));
   }
 
   /**

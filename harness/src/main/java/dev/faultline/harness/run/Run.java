@@ -148,7 +148,10 @@ public final class Run {
         interruptions.isInterrupted() && !(verdict instanceof Verdict.Invalid)
             ? ExitCode.INTERRUPTED
             : ExitCode.of(verdict);
-    RunReport report = new RunReport(facts, directory, history, results, verdict, code);
+    RunReport report =
+        DeterminismWarning.add(
+            new RunReport(facts, directory, history, results, verdict, code),
+            seen.nondeterminism());
     try {
       ProgramChecksums.of(request).write(directory);
       report.store();

@@ -21,6 +21,13 @@ public interface ClusterEvents {
   default void powerFailed(List<String> nodes) {}
 
   /**
+   * Reports that the seed may not reproduce this simulated run.
+   *
+   * @param why a description for the user, which names the node
+   */
+  default void mayNotReproduce(String why) {}
+
+  /**
    * Reports that the cluster's infrastructure, such as the container engine, has failed. Later
    * observations say nothing about the system under test.
    *

@@ -174,6 +174,8 @@ final class LinuxMachine implements NodeMachine {
       world.onTracerThread(() -> world.lifecycle().killAll(last));
       onProgramExit();
       missed = last.refusals().possibleCause();
+      last.nondeterminism()
+          .forEach(why -> surroundings.events().mayNotReproduce(setup.node() + ": " + why));
       knownProbes.addAll(last.refusals().survivedProbes());
     }
   }

@@ -1,0 +1,83 @@
+package dev.faultline.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.faultline.harness.run.Reanalysis;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs two nodes of a small C server, which listens on a fixed port, through the command line. */
+@Tag("deterministic")
+class SimulatedLinuxIT {
+
+  @TempDir private static Path directory;
+  private static HarnessProcess.Ended ended;
+  private static Path run;
+
+  @BeforeAll
+  static void simulate() throws Exception {
+    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
+    assumeTrue(
+        System.getProperty("os.arch").equals("amd64")
+            && Files.isExecutable(Path.of("/usr/bin/cc")));
+    Path source = directory.resolve("server.c");
+    try (InputStream text = SimulatedLinuxIT.class.getResourceAsStream("/fixed-port.c")) {
+      Files.copy(Objects.requireNonNull(text), source);
+    }
+    Process compiler =
+        new ProcessBuilder("cc", "-w", "-g", "-o", directory + "/server", source.toString())
+            .inheritIO()
+            .start();
+    assertThat(compiler.waitFor()).isZero();
+    Path system =
+        Files.writeString(
+            directory.resolve("system.yaml"),
+            """
+            name: fixed-port
+            program: ./server
+            arguments: [generate-code]
+            ports: {client: 8080}
+            peers: direct
+            http: {read: "GET /{key}", write: "PUT /{key}?{value}"}
+            run: {nodes: 2, cas: 0, faults: none, duration: 2s, rate: 30, keys: 1}
+            """);
+    ended =
+        HarnessProcess.toItsEnd(
+            List.of(
+                "run",
+                "--cluster=simulated",
+                "--system=" + system,
+                "--seed=1",
+                "--out=" + directory.resolve("runs")));
+    run = directory.resolve("runs/latest").toRealPath();
+  }
+
+  @Test
+  void eachNodeHasItsOwnHostNameAddressAndPorts() {
+    assertThat(ended.status()).as(ended.screen()).isEqualTo(1);
+    assertThat(ended.screen()).contains("Stale read");
+    assertThat(run.resolve("logs/n1/node.log"))
+        .content()
+        .contains("host n1, n2 is 10.0.0.2", "eth0 is 10.0.0.1");
+    assertThat(run.resolve("logs/n2/node.log")).content().contains("host n2", "eth0 is 10.0.0.2");
+  }
+
+  @Test
+  void theVerdictSaysThatTheRunMayNotBeReproducible() throws IOException {
+    String warning = "this run may not be reproducible from its seed: n1: generated code";
+
+    assertThat(ended.screen()).containsIgnoringWhitespaces(warning);
+    assertThat(run.resolve("results.json")).content().contains(warning);
+    assertThat(Reanalysis.of(run).results())
+        .anyMatch(result -> result.summary().startsWith(warning));
+  }
+}
