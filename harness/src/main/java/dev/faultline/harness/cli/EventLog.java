@@ -1,31 +1,66 @@
 package dev.faultline.harness.cli;
 
+import com.google.common.base.Throwables;
 import dev.faultline.harness.simulation.MachineEvent;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * Writes the events of a simulated cluster's nodes to a file, one per line, for debugging
  * nondeterminism. In the logs of two runs that should be identical, the first differing line shows
  * where they diverge. A node's use of randomness or clocks shows up in the times and sizes of its
  * messages.
+ *
+ * <p>Times are those of the history, so the events of the cluster's start have negative times.
  */
 public final class EventLog implements NodeWatch, Closeable {
 
-  private static final long NANOS_PER_SECOND = 1_000_000_000;
+  private static final int NANOS_DIGITS = 9;
+
+  /**
+   * Which events are written.
+   *
+   * @param nodes the names of their nodes; empty for all
+   */
+  record Filter(List<String> nodes, long fromNanos, long untilNanos) {}
+
+  /** An entry of the log, with the time of the simulation. */
+  private record Entry(long nanos, String text) {}
 
   private final Path file;
+  private final Filter filter;
   private final PrintWriter lines;
 
+  /** The entries that have to wait until the time of the clients' start is known. */
+  private final List<Entry> early = new ArrayList<>();
+
+  private OptionalLong originNanos = OptionalLong.empty();
+
+  /** Creates a log of all events. */
   public EventLog(Path file) throws IOException {
+    this(file, new Filter(List.of(), Long.MIN_VALUE, Long.MAX_VALUE));
+  }
+
+  EventLog(Path file, Filter filter) throws IOException {
     this.file = file;
+    this.filter = filter;
     this.lines = new PrintWriter(Files.newBufferedWriter(file));
+  }
+
+  @Override
+  public void clientsStarted(long nanos) {
+    originNanos = OptionalLong.of(nanos);
+    early.forEach(this::write);
+    early.clear();
   }
 
   @Override
@@ -43,27 +78,35 @@ public final class EventLog implements NodeWatch, Closeable {
       case NodeEvent.LostTurn lost ->
           line(event, lost.thread() + " is preempted in " + lost.place());
       case NodeEvent.Called called -> line(event, called.thread() + " calls " + called.call());
-      case NodeEvent.Failed(var unused, var unused2, Throwable cause) -> {
-        line(event, "crashes");
-        cause.printStackTrace(lines);
-      }
+      case NodeEvent.Failed(var unused, var unused2, Throwable cause) ->
+          line(event, "crashes\n" + Throwables.getStackTraceAsString(cause).stripTrailing());
       default -> {}
     }
   }
 
   private void line(NodeEvent event, String what) {
-    long nanos = event.nanos();
-    lines.printf(
-        Locale.ROOT,
-        "%d.%09d s  %s %s%n",
-        nanos / NANOS_PER_SECOND,
-        nanos % NANOS_PER_SECOND,
-        event.node(),
-        what);
+    if (filter.nodes.isEmpty() || filter.nodes.contains(event.node())) {
+      Entry entry = new Entry(event.nanos(), event.node() + " " + what);
+      if (originNanos.isPresent()) {
+        write(entry);
+      } else {
+        early.add(entry);
+      }
+    }
+  }
+
+  private void write(Entry entry) {
+    long nanos = entry.nanos - originNanos.orElseThrow();
+    if (nanos >= filter.fromNanos && nanos <= filter.untilNanos) {
+      lines.println(BigDecimal.valueOf(nanos, NANOS_DIGITS).toPlainString() + " s  " + entry.text);
+    }
   }
 
   @Override
   public void close() throws IOException {
+    if (originNanos.isEmpty()) { // The cluster never came up, so times count from its start.
+      clientsStarted(0);
+    }
     lines.close();
     if (lines.checkError()) {
       throw new IOException("could not write all of " + file);

@@ -2,7 +2,6 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
-import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.ReplayCheck;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunReport;
@@ -32,7 +31,7 @@ import picocli.CommandLine.Option;
       "  faultline run --cluster simulated --deviation leader-local-read --seed 1",
       "  faultline run --system my-service.yaml --cluster docker",
       "",
-      "Every option except -f, --out, --progress, --json, --keep-data and --events is also a key of scenario files. A system file can override the defaults shown here."
+      "Every option except -f, --out, --progress, --json, --keep-data and the --events options is also a key of scenario files. A system file can override the defaults shown here."
     },
     exitCodeList = {
       "0:VALID: no violation was found.",
@@ -62,20 +61,13 @@ final class RunCommand extends FaultlineCommand {
           "Keep all of the nodes' data files. By default a VALID run keeps none, and other runs keep the most recent ones.")
   boolean keepData;
 
-  @Option(
-      names = "--events",
-      paramLabel = "FILE",
-      description =
-          "Write every event of the simulated nodes to FILE, for debugging or for comparing two runs.")
-  @Nullable Path events;
+  @Mixin EventOptions events = new EventOptions();
 
   @Override
   public Integer call() throws IOException, EnvironmentException {
     var given = ScenarioOptions.commandLine(spec);
     Scenario scenario = Scenario.resolve(ScenarioOptions.given(given, options.file));
-    if (events != null && scenario.cluster().kind() != ClusterKind.SIMULATED) {
-      throw mistake("--events requires --cluster simulated");
-    }
+    events.check(this, scenario);
     List<String> again =
         ScenarioOptions.again(
             given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
@@ -87,12 +79,7 @@ final class RunCommand extends FaultlineCommand {
       List<String> remarks = new ArrayList<>(scenario.unused(given.keySet()));
       remarks.addAll(preparation.remarks());
       ReplayCheck.warning(request, options.file).ifPresent(new RunOutput(err())::note);
-      if (events == null) {
-        return run(request, remarks);
-      }
-      try (EventLog log = new EventLog(events)) {
-        return run(request.with(log), remarks);
-      }
+      return events.watching(this, request, watched -> run(watched, remarks));
     }
   }
 

@@ -179,6 +179,7 @@ record ClusterPhase(
       ClientFactory clients,
       ClientFactory patient,
       Recorder recorder) {
+    request.watch().clientsStarted(environment.scheduler().nowNanos());
     Scheduler clock = new RunClock(environment.scheduler(), environment.scheduler().nowNanos());
     recorder.record(
         NemesisEvents.clock(new WallReading(environment.wallClock().instant(), clock.nowNanos())));

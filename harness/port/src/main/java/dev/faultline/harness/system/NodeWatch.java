@@ -18,4 +18,10 @@ public interface NodeWatch {
   default boolean observesThreads() {
     return !equals(NONE);
   }
+
+  /**
+   * Called once, when the clients start. {@code nanos} is the time of the simulation that histories
+   * and findings call 0.
+   */
+  default void clientsStarted(long nanos) {}
 }

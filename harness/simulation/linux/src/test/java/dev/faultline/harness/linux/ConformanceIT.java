@@ -90,8 +90,7 @@ class ConformanceIT {
 
     List<String> events = new ArrayList<>();
     OneProgram.run(folder, 1, event -> events.add(event.toString()), program.toString());
-    // A write through the fast path is reported with three arguments, and any other with four.
-    assertThat(events).anyMatch(event -> event.matches(".*write\\(\\d+, \\.\\.\\., \\d+\\) = .*"));
+    assertThat(events).anyMatch(event -> event.matches(".*write\\(.*\\) without a stop = .*"));
   }
 
   /** Runs a program on the kernel, and then with several schedules, each in an empty directory. */

@@ -1,5 +1,6 @@
 package dev.faultline.harness.simulation.kernel;
 
+import java.lang.reflect.Field;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -23,6 +24,8 @@ public final class Errno {
   public static final int EEXIST = 17;
   public static final int EXDEV = 18;
   public static final int ENODEV = 19;
+  public static final int ENOTDIR = 20;
+  public static final int EISDIR = 21;
   public static final int EINVAL = 22;
   public static final int EMFILE = 24;
   public static final int ENOTTY = 25;
@@ -33,10 +36,12 @@ public final class Errno {
   public static final int EPIPE = 32;
   public static final int ERANGE = 34;
   public static final int EDEADLK = 35;
+  public static final int ENAMETOOLONG = 36;
   public static final int ENOSYS = 38;
   public static final int ENOTEMPTY = 39;
   public static final int ELOOP = 40;
   public static final int EIDRM = 43;
+  public static final int ENODATA = 61;
   public static final int ENOTSOCK = 88;
   public static final int EDESTADDRREQ = 89;
   public static final int EMSGSIZE = 90;
@@ -83,6 +88,26 @@ public final class Errno {
   }
 
   private Errno() {}
+
+  /** Returns the name of an error number, which may be negated, such as {@code ENOENT}. */
+  public static String name(int error) {
+    return Names.BY_NUMBER.getOrDefault(Math.abs(error), "errno " + Math.abs(error));
+  }
+
+  /** The names of the constants above. They are collected only if a run logs its calls. */
+  private static final class Names {
+    static final Map<Integer, String> BY_NUMBER = new LinkedHashMap<>();
+
+    static {
+      try {
+        for (Field each : Errno.class.getFields()) {
+          BY_NUMBER.put(each.getInt(null), each.getName());
+        }
+      } catch (IllegalAccessException e) {
+        throw new LinkageError(e.getMessage(), e);
+      }
+    }
+  }
 
   /** Returns the message for an error number, which may be negated. See strerror(3). */
   public static String text(int error) {

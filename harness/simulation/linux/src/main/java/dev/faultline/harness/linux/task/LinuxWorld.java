@@ -5,7 +5,6 @@ import dev.faultline.harness.linux.trace.SharedPage;
 import dev.faultline.harness.linux.trace.TracerThread;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.simulation.Tracer;
-import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,9 +34,9 @@ public final class LinuxWorld implements AutoCloseable {
 
   private final VirtualScheduler scheduler;
   private final RandomGenerator random;
-  private final NodeWatch watch;
-  private final boolean emitsEvents;
+
   private final @Nullable ThreadTracer threadTracer;
+  private final CallEvents events;
   private final SharedPage page;
   private final BusyLoopWatchdog watchdog = new BusyLoopWatchdog();
   private final TracerThread tracer = new TracerThread(watchdog::usedNanos);
@@ -67,11 +66,11 @@ public final class LinuxWorld implements AutoCloseable {
       throws IOException {
     this.scheduler = scheduler;
     this.random = random;
-    this.watch = watch;
-    this.emitsEvents = watch.observesThreads();
+
     this.threadTracer =
         watch instanceof Tracer observer ? new ThreadTracer(observer, stacks, scheduler) : null;
     this.calls = new SiteMonitor(calls);
+    this.events = new CallEvents(watch, scheduler::nowNanos);
     this.page = SharedPage.create(folder);
     this.lifecycle = new ProcessLifecycle(this, page);
     tracer.run(lifecycle::pinToCurrentCpu);
@@ -88,6 +87,10 @@ public final class LinuxWorld implements AutoCloseable {
 
   ThreadStacks stacks() {
     return stacks;
+  }
+
+  CallEvents events() {
+    return events;
   }
 
   BusyLoopWatchdog watchdog() {
@@ -199,10 +202,9 @@ public final class LinuxWorld implements AutoCloseable {
     while (keepsRunning) {
       if (thread.isInCall()) {
         scheduler.pass(CALL_NANOS);
+        String description = events.describe(thread);
         long result = calls.dispatch(thread);
-        if (emitsEvents) {
-          emitEvent(thread, SyscallFormatter.of(thread, result));
-        }
+        events.handled(thread, description, result);
         if (!thread.isSchedulable()) {
           return; // The call killed its own thread.
         }
@@ -242,12 +244,6 @@ public final class LinuxWorld implements AutoCloseable {
     makeReady(thread);
   }
 
-  private void emitEvent(LinuxThread thread, String call) {
-    watch.happened(
-        new NodeEvent.Called(
-            scheduler.nowNanos(), thread.process().nodeName(), "" + thread.tid(), call));
-  }
-
   /** Applies the reads, writes and futex wakes that a thread made through the shared page. */
   void applyFastPathEffects(LinuxThread thread) {
     LinuxProcess process = thread.process();
@@ -258,9 +254,7 @@ public final class LinuxWorld implements AutoCloseable {
           .apply(
               page.data(slot),
               (fd, data) -> {
-                if (emitsEvents) {
-                  emitEvent(thread, SyscallFormatter.ofWrite(fd, data));
-                }
+                events.wroteWithoutStop(thread, fd, data);
                 if (threadTracer != null) {
                   threadTracer.onQueuedWriteApplied();
                 }

@@ -94,6 +94,7 @@ public final class ProcessLifecycle {
       thread.beginCall();
       node.writeMonitor().run(thread);
     }
+    world.events().finishDeferred(thread);
     int signal = 0;
     while (true) {
       int stop =
@@ -120,7 +121,7 @@ public final class ProcessLifecycle {
         if (thread.isKnown() && SeccompFilter.isUnscheduled(thread.syscall(), node)) {
           var _ = SiteMonitor.report(thread); // With failpoints, such calls are scheduled instead.
           if (!ProcPath.intercept(thread)) {
-            node.writeMonitor().run(thread);
+            world.events().unscheduled(thread, node.writeMonitor()::run);
           }
           continue;
         }

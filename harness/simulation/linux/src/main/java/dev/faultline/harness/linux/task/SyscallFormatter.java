@@ -2,9 +2,12 @@ package dev.faultline.harness.linux.task;
 
 import static dev.faultline.harness.simulation.kernel.Socket.SIZEOF_MSGHDR;
 
+import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.IoVector;
 import dev.faultline.harness.linux.trace.Structs;
+import dev.faultline.harness.simulation.kernel.Errno;
+import java.util.StringJoiner;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
@@ -22,30 +25,123 @@ final class SyscallFormatter {
    */
   private static final long SMALLEST_NUMBER = -4096;
 
-  private static final int ARGUMENTS = 4;
   private static final int MAX_BYTES = 1 << 20;
   private static final int SHOWN_BYTES = 80;
 
   private SyscallFormatter() {}
 
-  static String of(LinuxThread call, long result) {
+  /** Formats the call that a thread is stopped in, before its handler can close a descriptor. */
+  static String call(LinuxThread call) {
     if (!call.isKnown()) {
       return "system call number " + call.callNumber();
     }
-    StringBuilder text = new StringBuilder(call.syscall().toString()).append('(');
-    for (int i = 0; i < ARGUMENTS; i++) {
-      long argument = (int) call.argument(i) < 0 ? (int) call.argument(i) : call.argument(i);
-      text.append(i == 0 ? "" : ", ")
-          .append(argument >= SMALLEST_NUMBER && argument < LARGEST_NUMBER ? "" + argument : "...");
+    StringJoiner text = new StringJoiner(", ", call.syscall() + "(", ")");
+    for (int i = 0; i < argumentCount(call.syscall()); i++) {
+      try {
+        text.add(argument(call, i));
+      } catch (BadAddressException _) {
+        text.add("...");
+      }
     }
-    text.append(')');
+    return text.toString();
+  }
+
+  /** Returns how many arguments are shown: all those of common calls, or else the first four. */
+  private static int argumentCount(SystemCall call) {
+    return switch (call) {
+      case GETPID, GETTID, GETPPID, SCHED_YIELD, FORK, VFORK, PAUSE, SYNC -> 0;
+      case CLOSE, FSYNC, FDATASYNC, UNLINK, RMDIR, DUP, EXIT, EXIT_GROUP, EXECVE, UNAME, PIPE -> 1;
+      case LISTEN,
+          SHUTDOWN,
+          BIND,
+          CONNECT,
+          FTRUNCATE,
+          FSTAT,
+          STAT,
+          LSTAT,
+          RENAME,
+          MKDIR,
+          KILL,
+          DUP2,
+          FLOCK,
+          NANOSLEEP,
+          CLOCK_GETTIME,
+          PIPE2 ->
+          2;
+      case READ,
+          WRITE,
+          READV,
+          WRITEV,
+          OPEN,
+          ACCEPT,
+          SOCKET,
+          SENDMSG,
+          RECVMSG,
+          POLL,
+          FCNTL,
+          IOCTL,
+          LSEEK,
+          FUTEX,
+          TGKILL,
+          UNLINKAT,
+          MKDIRAT,
+          GETDENTS64,
+          GETSOCKNAME,
+          GETPEERNAME,
+          GETRANDOM ->
+          3;
+      case SENDTO -> 5;
+      default -> 4;
+    };
+  }
+
+  private static String argument(LinuxThread call, int index) throws BadAddressException {
+    SystemCall syscall = call.syscall();
+    long value = call.argument(index);
+    for (PathArgument each : PathArgument.of(syscall)) {
+      if (index == each.pathIndex()) {
+        return '"' + DescriptorText.ofPath(call, each.text(call, call.arguments())) + '"';
+      }
+      if (index == each.dirfdIndex()) {
+        return DescriptorText.ofFd(call, (int) value);
+      }
+    }
+    boolean isFd =
+        switch (syscall) {
+          case EPOLL_CTL -> index == 0 || index == 2;
+          case FALLOCATE, GETDENTS64, SYNCFS -> index == 0;
+          default -> index == 0 && SyscallTable.takesFd(syscall);
+        };
+    if (isFd) {
+      return DescriptorText.ofFd(call, (int) value);
+    }
+    if (syscall == SystemCall.SENDTO
+        ? index == 4
+        : index == 1 && (syscall == SystemCall.BIND || syscall == SystemCall.CONNECT)) {
+      return DescriptorText.ofSocketAddress(call, value, (int) call.argument(index + 1));
+    }
+    long number = (int) value < 0 ? (int) value : value;
+    return number >= SMALLEST_NUMBER && number < LARGEST_NUMBER ? Long.toString(number) : "...";
+  }
+
+  /** Formats the result of a handler or of the kernel, to follow the text of {@link #call}. */
+  static String result(LinuxThread call, long result) {
     if (result == SyscallHandler.WAIT) {
-      return text.append(" blocks").toString();
+      return " blocks";
     }
     if (result == SyscallHandler.PASS_THROUGH) {
-      return text.append(" passed to the kernel").toString();
+      return " passed to the kernel";
     }
-    text.append(" = ").append(result == SyscallHandler.YIELD ? 0 : result);
+    if (result < 0) {
+      return " = " + (result == SyscallHandler.YIELD ? "0" : Errno.name((int) result));
+    }
+    StringBuilder text = new StringBuilder(" = ");
+    boolean isAddress = call.syscall() == SystemCall.MMAP || call.syscall() == SystemCall.SHMAT;
+    boolean isPeer = call.syscall() == SystemCall.ACCEPT || call.syscall() == SystemCall.ACCEPT4;
+    text.append(
+        isAddress
+            ? "..."
+            : isPeer ? DescriptorText.ofFd(call, (int) result) : Long.toString(result));
     try {
       IoVector data = result > 0 && result < MAX_BYTES ? writtenBuffers(call) : null;
       if (data != null) {
@@ -69,8 +165,9 @@ final class SyscallFormatter {
   }
 
   /** Formats a write that went through the {@link GoIoFastPath}. */
-  static String ofWrite(int fd, byte[] data) {
-    return "write(%d, ..., %d) = %2$d, bytes %s".formatted(fd, data.length, summarize(data));
+  static String ofWrite(LinuxThread thread, int fd, byte[] data) {
+    return "write(%s, ..., %d) without a stop = %2$d, bytes %s"
+        .formatted(DescriptorText.ofFd(thread, fd), data.length, summarize(data));
   }
 
   /** Returns the CRC-32 of the data, followed by its first bytes with dots for unprintable ones. */

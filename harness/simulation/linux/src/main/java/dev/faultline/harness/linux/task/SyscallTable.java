@@ -86,6 +86,11 @@ public final class SyscallTable {
     register(call -> SyscallHandler.PASS_THROUGH, FD_CALLS.toArray(SystemCall[]::new));
   }
 
+  /** Returns whether the first argument of {@code call} is a file descriptor. */
+  static boolean takesFd(SystemCall call) {
+    return FD_CALLS.contains(call);
+  }
+
   /** Logs that the simulator lacks a call, and returns ENOSYS. */
   static long refuse(Call call) {
     return call.refuse("the system call " + call.syscall(), Errno.ENOSYS);
