@@ -56,6 +56,7 @@ public final class Main {
         HuntCommand.class,
         ShrinkCommand.class,
         ExplainCommand.class,
+        InspectCommand.class,
         ConfirmCommand.class,
         CheckCommand.class,
         ReportCommand.class,

@@ -58,18 +58,28 @@ public final class KeptRun {
   public Optional<SimulatedRun> carryOut(
       CompletableFuture<?> end, Predicate<SimulatedRun> isOfInterest)
       throws EnvironmentException, IOException {
+    try (SimulatedData data = new SimulatedData()) {
+      return execute(end, isOfInterest, data);
+    }
+  }
+
+  private Optional<SimulatedRun> execute(
+      CompletableFuture<?> end, Predicate<SimulatedRun> isOfInterest, SimulatedData data)
+      throws EnvironmentException, IOException {
     Optional<SimulatedRun.Seen> seen =
-        SimulatedRun.of(request, new SimulatedEnvironment(request, directory.logs(), end), end);
+        SimulatedRun.of(
+            request, new SimulatedEnvironment(request, directory.logs(), end).retaining(data), end);
     if (seen.isEmpty()
         || seen.get().run().verdict() instanceof Verdict.Valid
         || !isOfInterest.test(seen.get().run())) {
+
       FileTree.delete(directory.path());
     } else {
       write(seen.get().run().history());
       SitesFile.write(directory, seen.get().run().sites());
       report =
           new Run(request, RunListener.SILENT)
-              .judge(directory, started, startedNanos, seen.get().cluster());
+              .judge(directory, started, startedNanos, seen.get().cluster(), data);
     }
     return seen.map(SimulatedRun.Seen::run);
   }

@@ -68,6 +68,12 @@ public final class Run {
         listener.ended();
       }
     }
+    try (SimulatedData data = new SimulatedData()) {
+      return execute(data);
+    }
+  }
+
+  private RunReport execute(SimulatedData data) throws EnvironmentException, IOException {
     Instant started = Instant.now();
     long startedNanos = System.nanoTime();
     RunFiles files = new RunFiles(request, listener);
@@ -79,7 +85,7 @@ public final class Run {
     ClusterPhase.Result seen;
     try (RunEnvironment environment =
         isSimulated()
-            ? new SimulatedEnvironment(request, directory.logs())
+            ? new SimulatedEnvironment(request, directory.logs()).retaining(data)
             : new LocalEnvironment(request, directory, interruptions)) {
       seen =
           environment.await(
@@ -93,11 +99,17 @@ public final class Run {
                   .carryOut());
       figures = environment::figures;
       SitesFile.write(directory, environment.callSites());
+    } catch (EnvironmentException e) {
+      data.copyTo(directory, listener); // The configuration files may explain a failed start.
+      if (isSimulated()) {
+        var unused = files.trimData(directory);
+      }
+      throw e;
     } finally {
       listener.ended();
     }
     List<String> complaints = ChaosSource.addTo(directory, request.scenario());
-    RunReport report = judge(directory, started, startedNanos, seen);
+    RunReport report = judge(directory, started, startedNanos, seen, data);
     if (!complaints.isEmpty()) {
       report = report.with("chaos", String.join("; ", complaints));
       report.store();
@@ -117,7 +129,11 @@ public final class Run {
 
   /** Checks the history in {@code directory} and stores the results there. */
   RunReport judge(
-      RunDirectory directory, Instant started, long startedNanos, ClusterPhase.Result seen)
+      RunDirectory directory,
+      Instant started,
+      long startedNanos,
+      ClusterPhase.Result seen,
+      SimulatedData data)
       throws IOException {
     RunFiles files = new RunFiles(request, listener);
     CheckerSuite checkers =
@@ -130,6 +146,9 @@ public final class Run {
     Verdict verdict =
         CheckerSuite.verdict(results, history, seen.clientDefects(), interruptions.loss());
     boolean keepsSome = !(verdict instanceof Verdict.Valid) && !request.keepData();
+    if (keepsSome || request.keepData()) {
+      data.copyTo(directory, listener);
+    }
     RunFacts facts =
         new RunFacts(
             request.scenario(),

@@ -191,6 +191,7 @@ public record SimulatedRun(
 
     private Optional<CommandFiles> commands = Optional.empty();
     private List<CommandRunner> places = List.of();
+    private @Nullable SimulatedData data;
 
     /**
      * Creates an environment.
@@ -211,6 +212,17 @@ public record SimulatedRun(
       this.logs = logs;
       this.end = end;
       this.simulator = request.simulator().orElseThrow();
+    }
+
+    /** Makes {@code holder} retain the nodes' files when the cluster is closed. Returns this. */
+    SimulatedEnvironment retaining(SimulatedData holder) {
+      data = holder;
+      return this;
+    }
+
+    /** Returns the cluster, which must have been created. */
+    VirtualCluster cluster() {
+      return cluster.orElseThrow();
     }
 
     @Override
@@ -306,6 +318,9 @@ public record SimulatedRun(
         throws EnvironmentException, IOException {
       Scenario scenario = request.scenario();
       List<String> nodes = scenario.cluster().nodeNames();
+      if (data != null) {
+        data.close(); // An earlier attempt holds the directory that the new one needs.
+      }
       VirtualCluster created =
           simulator.create(
               nodes,
@@ -320,6 +335,9 @@ public record SimulatedRun(
                   simulator.runsPrograms() ? inputs(scenario) : List.of(),
                   isEnabled(SimulatorFeature.WRITE_TRACKING)));
       cluster = Optional.of(created);
+      if (data != null) {
+        data.retain(created);
+      }
       request.upgrade().ifPresent(created::prepareUpgrade);
       Optional<Path> folder = scenario.load().commands();
       if (folder.isPresent()) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -79,5 +80,53 @@ class SimulatedLinuxIT {
     assertThat(run.resolve("results.json")).content().contains(warning);
     assertThat(Reanalysis.of(run).results())
         .anyMatch(result -> result.summary().startsWith(warning));
+  }
+
+  @Test
+  void aFailedRunKeepsItsData() {
+    assertThat(run.resolve("data/n1/k0")).isNotEmptyFile();
+  }
+
+  @Test
+  void inspectWritesDataStacksCoresAndEvents() throws Exception {
+    Path events = directory.resolve("events.txt");
+
+    HarnessProcess.Ended inspected =
+        HarnessProcess.toItsEnd(
+            List.of(
+                "inspect",
+                run.toString(),
+                "--at=20ms",
+                "--events=" + events,
+                "--events-nodes=n1",
+                "--events-from=0s"));
+
+    assertThat(inspected.status()).as(inspected.screen()).isZero();
+    Path node = run.resolve("inspect/0.02s/n1");
+    assertThat(node.resolve("data/k0")).hasContent("1");
+    assertThat(run.resolve("inspect/0.02s/n2/data/k0")).doesNotExist();
+    assertThat(node.resolve("stacks.txt"))
+        .content()
+        .contains("thread 101 of process 101 (server)", "    main");
+    assertThat(Files.readAllLines(events))
+        .allMatch(line -> line.matches("0\\.0[01]\\d{7} s  n1 .*"))
+        .anyMatch(line -> line.contains("openat(AT_FDCWD, \"\", 0, 0) = ENOENT"))
+        .anyMatch(line -> line.contains("<{data}/k0>"))
+        .anyMatch(line -> line.contains("<TCP :8080 to harness:"));
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/gdb")), "gdb is not installed");
+    Process gdb =
+        new ProcessBuilder(
+                "gdb",
+                "-nx",
+                "-batch",
+                "-iex=set debuginfod enabled off",
+                "-ex=bt",
+                "-ex=print requests > 0",
+                directory + "/server",
+                node + "/core.101")
+            .redirectErrorStream(true)
+            .start();
+    assertThat(new String(gdb.getInputStream().readAllBytes(), UTF_8))
+        .contains(" in main (count=2", "$1 = 1");
   }
 }

@@ -33,7 +33,8 @@ public final class ShellCommand {
     return CHECKOUT_LAUNCHER + " " + words(arguments);
   }
 
-  private static String words(List<String> arguments) {
+  /** Joins the words of any command, quoted where necessary. */
+  public static String words(List<String> arguments) {
     return arguments.stream().map(ShellCommand::quoted).collect(Collectors.joining(" "));
   }
 

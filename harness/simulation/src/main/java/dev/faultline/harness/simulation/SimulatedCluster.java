@@ -23,6 +23,7 @@ import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -342,6 +343,11 @@ public final class SimulatedCluster extends VirtualCluster {
   @Override
   public SortedMap<String, Long> combinations() {
     return moments.combinations();
+  }
+
+  @Override
+  public void copyData(String name, Path target) throws IOException {
+    host(name).disk.copyTo(target);
   }
 
   @Override

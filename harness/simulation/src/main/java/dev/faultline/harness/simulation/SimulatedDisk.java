@@ -5,8 +5,12 @@ import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.raft.log.LogDirectory;
+import dev.faultline.raft.log.LogFile;
 import dev.faultline.raft.log.MemoryDirectory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +59,18 @@ final class SimulatedDisk {
 
   LogDirectory directory() {
     return directory;
+  }
+
+  /** Writes the files, including unsynced changes, into the real directory {@code target}. */
+  void copyTo(Path target) throws IOException {
+    Files.createDirectories(target);
+    for (String name : directory.names()) {
+      try (LogFile file = directory.open(name)) {
+        ByteBuffer content = ByteBuffer.allocate((int) file.sizeBytes());
+        file.read(content, 0);
+        Files.write(target.resolve(name), content.array());
+      }
+    }
   }
 
   SimulatedJournal journal() {

@@ -16,7 +16,9 @@ import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkEffect;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
+import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,6 +128,32 @@ public abstract class VirtualCluster implements ManagedCluster {
    */
   public boolean hasViolatedInvariant(String node) {
     return false;
+  }
+
+  /** Returns whether a node is running, paused or down, without asking whether it is a member. */
+  public final NodeCondition processCondition(String name) {
+    return node(name).condition();
+  }
+
+  /**
+   * Takes the stacks of a node's threads, and writes its core files into {@code directory}. The run
+   * should not continue afterwards.
+   */
+  public NodeSnapshot snapshot(String node, Path directory) throws IOException {
+    return NodeSnapshot.EMPTY;
+  }
+
+  /**
+   * Copies the files of a node, including unsynced changes, to the new directory {@code target}.
+   */
+  public abstract void copyData(String node, Path target) throws IOException;
+
+  /**
+   * Keeps the nodes' files available to {@link #copyData} after the cluster is closed, until the
+   * result is closed too.
+   */
+  public Closeable retainData() {
+    return () -> {};
   }
 
   /** Returns why {@code node} exited unexpectedly, if it did and has no log file to say so. */

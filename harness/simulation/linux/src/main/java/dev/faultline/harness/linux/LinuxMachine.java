@@ -8,9 +8,11 @@ import dev.faultline.harness.linux.fs.LinuxDisk;
 import dev.faultline.harness.linux.task.LinuxClock;
 import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
+import dev.faultline.harness.linux.task.LinuxSnapshots;
 import dev.faultline.harness.linux.task.LinuxWorld;
 import dev.faultline.harness.linux.task.SignalInfo;
 import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
@@ -21,6 +23,7 @@ import dev.faultline.harness.system.Launch;
 import dev.faultline.nemeses.DiskState;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -225,6 +228,11 @@ final class LinuxMachine implements NodeMachine {
   @Override
   public void close() throws IOException {
     disk.close();
+  }
+
+  @Override
+  public NodeSnapshot snapshot(Path directory) throws IOException {
+    return node == null ? NodeSnapshot.EMPTY : LinuxSnapshots.take(worlds.world(), node, directory);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.faultline.harness.simulation.programs;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.sites.CallSites;
@@ -99,6 +100,13 @@ public interface NodeMachine {
    * program must not be running.
    */
   void close() throws IOException;
+
+  /**
+   * Takes the stacks of the program's threads, and writes any core files into {@code directory}.
+   */
+  default NodeSnapshot snapshot(Path directory) throws IOException {
+    return NodeSnapshot.EMPTY;
+  }
 
   /** Returns the number of fsyncs across all restarts, or 0 if it is unknown. */
   default long syncs() {

@@ -14,6 +14,7 @@ import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.simulation.ClusterEffort;
+import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulatedClock;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
@@ -41,6 +42,7 @@ import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.client.ClientFactory;
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -692,6 +694,21 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   // Queries and clients.
+
+  @Override
+  public NodeSnapshot snapshot(String name, Path directory) throws IOException {
+    return node(name).machine.snapshot(directory);
+  }
+
+  @Override
+  public void copyData(String name, Path target) throws IOException {
+    SparseCopy.tree(Path.of(node(name).addresses.dataDirectory()), target);
+  }
+
+  @Override
+  public Closeable retainData() {
+    return scratch.retain();
+  }
 
   @Override
   public List<String> nodes() {

@@ -3,6 +3,7 @@ package dev.faultline.harness.simulation.programs;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.Seed;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -94,6 +95,9 @@ public final class ScratchFolder implements AutoCloseable {
 
   /** The enclosing locked directory if it belongs to this run alone, or else null. */
   private final @Nullable Locked parent;
+
+  private boolean isClosed;
+  private boolean isRetained;
 
   private ScratchFolder(Path path, @Nullable Locked parent) {
     this.path = path;
@@ -294,8 +298,23 @@ public final class ScratchFolder implements AutoCloseable {
     return path;
   }
 
+  /** Defers the effect of {@link #close} until the result is closed as well. */
+  Closeable retain() {
+    isRetained = true;
+    return () -> {
+      isRetained = false;
+      if (isClosed) {
+        close();
+      }
+    };
+  }
+
   @Override
   public void close() throws IOException {
+    isClosed = true;
+    if (isRetained) {
+      return;
+    }
     if (parent == null) {
       FileTree.delete(path);
     } else if (parent.lock.isOpen()) { // After that, the path may belong to another simulation.

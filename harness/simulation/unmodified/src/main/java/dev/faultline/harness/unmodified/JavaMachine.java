@@ -1,6 +1,7 @@
 package dev.faultline.harness.unmodified;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.simulation.Surroundings;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -177,6 +180,17 @@ final class JavaMachine implements NodeMachine {
   @Override
   public void close() throws IOException {
     disk.close();
+  }
+
+  @Override
+  public NodeSnapshot snapshot(Path directory) {
+    List<NodeSnapshot.ThreadStack> stacks = new ArrayList<>();
+    for (Thread each : process == null ? List.<Thread>of() : process.threads().live()) {
+      stacks.add(
+          new NodeSnapshot.ThreadStack(
+              "thread \"" + each.getName() + "\": " + each.getState(), JavaStacks.of(each)));
+    }
+    return new NodeSnapshot(stacks, List.of());
   }
 
   @Override

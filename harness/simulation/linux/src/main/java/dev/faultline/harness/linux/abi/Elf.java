@@ -52,6 +52,34 @@ public final class Elf {
   // The flag of a section that holds instructions.
   public static final int SHF_EXECINSTR = 4;
 
+  // Core files: the file type, the machine, and segment types and flags.
+  public static final short ET_CORE = 4;
+  public static final short EM_X86_64 = 62;
+  public static final int PT_NOTE = 4;
+  public static final int PF_R = 4;
+
+  // Sizes of Elf64_Ehdr and Elf64_Phdr.
+  public static final short SIZEOF_ELF64_EHDR = 64;
+  public static final short SIZEOF_ELF64_PHDR = 56;
+
+  // Types of the notes in a core file.
+  public static final int NT_PRSTATUS = 1;
+  public static final int NT_FPREGSET = 2;
+  public static final int NT_PRPSINFO = 3;
+  public static final int NT_AUXV = 6;
+  public static final int NT_FILE = 0x46494c45;
+
+  // Size and member offsets of struct elf_prstatus.
+  public static final int SIZEOF_PRSTATUS = 336;
+  public static final int PRSTATUS_PID = 32;
+  public static final int PRSTATUS_REG = 112;
+
+  // Size and member offsets of struct elf_prpsinfo.
+  public static final int SIZEOF_PRPSINFO = 136;
+  public static final int PRPSINFO_PID = 24;
+  public static final int PRPSINFO_FNAME = 40;
+  public static final int PRPSINFO_PSARGS = 56;
+
   // Entry types of the auxiliary vector.
   public static final long AT_NULL = 0;
   public static final long AT_ENTRY = 9;

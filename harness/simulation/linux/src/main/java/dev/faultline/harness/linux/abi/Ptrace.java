@@ -9,6 +9,7 @@ public final class Ptrace {
   public static final int PTRACE_CONT = 7;
   public static final int PTRACE_GETREGS = 12;
   public static final int PTRACE_SETREGS = 13;
+  public static final int PTRACE_GETFPREGS = 14;
   public static final int PTRACE_SYSCALL = 24;
   public static final int PTRACE_GETEVENTMSG = 0x4201;
   public static final int PTRACE_GETSIGINFO = 0x4202;
@@ -51,6 +52,9 @@ public final class Ptrace {
 
   // Size of struct user_regs_struct.
   public static final int SIZEOF_USER_REGS_STRUCT = 216;
+
+  // Size of struct user_fpregs_struct.
+  public static final int SIZEOF_USER_FPREGS_STRUCT = 512;
 
   // The option of prctl(2) that makes RDTSC raise SIGSEGV.
   public static final int PR_SET_TSC = 26;

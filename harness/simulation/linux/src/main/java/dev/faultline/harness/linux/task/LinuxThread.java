@@ -120,6 +120,13 @@ public final class LinuxThread implements Call {
     return world.stacks().of(this);
   }
 
+  /**
+   * Returns the program's registers. During a call, the kernel may hold those of an injected one.
+   */
+  long[] registers() {
+    return isInCall ? tracee.cachedRegisters() : tracee.peekRegisters();
+  }
+
   // Lifecycle and scheduling.
 
   /**

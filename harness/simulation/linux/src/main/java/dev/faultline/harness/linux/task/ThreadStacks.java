@@ -20,9 +20,7 @@ final class ThreadStacks {
 
   /** See {@link LinuxThread#stack}. */
   List<StackFrame> of(LinuxThread thread) {
-    // During a call, the kernel may hold the registers of an injected one.
-    long[] registers =
-        thread.isInCall() ? thread.tracee.cachedRegisters() : thread.tracee.peekRegisters();
+    long[] registers = thread.registers();
     if (registers.length == 0) {
       return List.of();
     }

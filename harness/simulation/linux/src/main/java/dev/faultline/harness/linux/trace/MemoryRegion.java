@@ -23,6 +23,9 @@ public record MemoryRegion(long start, long end, String permissions, long offset
   /** The bits of a pagemap entry for a page that is in memory or in swap. */
   private static final long PRESENT_OR_SWAPPED = 3L << 62;
 
+  /** The bit for a page that belongs to a file or is shared. */
+  private static final long FILE_OR_SHARED = 1L << 61;
+
   private static final int PAGES_PER_READ = 4096;
 
   /** Consecutive pages. */
@@ -76,6 +79,15 @@ public record MemoryRegion(long start, long end, String permissions, long offset
    * gigabytes that they never use. See proc_pid_pagemap(5).
    */
   public List<Pages> touchedPages(int tid) throws IOException {
+    return pages(tid, 0);
+  }
+
+  /** Returns whether the process has changed its private copy of any page. */
+  public boolean hasPrivatePages(int tid) throws IOException {
+    return !pages(tid, FILE_OR_SHARED).isEmpty();
+  }
+
+  private List<Pages> pages(int tid, long excludedBits) throws IOException {
     List<Pages> touched = new ArrayList<>();
     ByteBuffer entries = Structs.allocate(PAGES_PER_READ * Long.BYTES);
     try (FileChannel pagemap =
@@ -86,7 +98,8 @@ public record MemoryRegion(long start, long end, String permissions, long offset
             .limit((int) Math.min(PAGES_PER_READ, (end - from) / PAGE_SIZE) * Long.BYTES);
         int count = pagemap.read(entries, from / PAGE_SIZE * Long.BYTES) / Long.BYTES;
         for (int first = 0, i = 0; i <= count; i++) {
-          if (i == count || (entries.getLong(i * Long.BYTES) & PRESENT_OR_SWAPPED) == 0) {
+          long entry = i == count ? 0 : entries.getLong(i * Long.BYTES);
+          if ((entry & PRESENT_OR_SWAPPED) == 0 || (entry & excludedBits) != 0) {
             if (i > first) {
               touched.add(new Pages(from + (long) first * PAGE_SIZE, (i - first) * PAGE_SIZE));
             }

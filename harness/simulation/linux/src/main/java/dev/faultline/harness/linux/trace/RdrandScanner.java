@@ -15,6 +15,7 @@ import static dev.faultline.harness.linux.abi.Elf.SHF_EXECINSTR;
 import static dev.faultline.harness.linux.abi.Elf.SH_FLAGS;
 import static dev.faultline.harness.linux.abi.Elf.SH_OFFSET;
 import static dev.faultline.harness.linux.abi.Elf.SH_SIZE;
+import static dev.faultline.harness.linux.abi.Elf.SIZEOF_ELF64_EHDR;
 import static dev.faultline.harness.linux.abi.Elf.SIZEOF_ELF64_SHDR;
 
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class RdrandScanner {
   public static List<Long> inFile(Path file) throws IOException {
     List<Long> offsets = new ArrayList<>();
     try (FileChannel channel = FileChannel.open(file)) {
-      ByteBuffer header = read(channel, 0, SIZEOF_ELF64_SHDR); // Elf64_Ehdr has the same size.
+      ByteBuffer header = read(channel, 0, SIZEOF_ELF64_EHDR);
       if (header.getInt(0) != ELFMAG) {
         return offsets;
       }

@@ -9,6 +9,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_FORK;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_SECCOMP;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_VFORK;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETEVENTMSG;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETFPREGS;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETREGS;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETSIGINFO;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETSIGMASK;
@@ -35,6 +36,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.RDI;
 import static dev.faultline.harness.linux.abi.Ptrace.RDX;
 import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Ptrace.RSI;
+import static dev.faultline.harness.linux.abi.Ptrace.SIZEOF_USER_FPREGS_STRUCT;
 import static dev.faultline.harness.linux.abi.Ptrace.SIZEOF_USER_REGS_STRUCT;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
@@ -247,6 +249,17 @@ public final class Tracee {
   public void readRegisters() {
     ptraceOrThrow(PTRACE_GETREGS, kernelRegisters.address());
     MemorySegment.copy(kernelRegisters, JAVA_LONG, 0, registers, 0, REGISTERS);
+  }
+
+  /** Returns the x87 and SSE registers, as a {@code struct user_fpregs_struct}. */
+  public byte[] floatingPointRegisters() {
+    MemorySegment buffer =
+        library
+            .buffer(SIZEOF_USER_FPREGS_STRUCT)
+            .asSlice(0, SIZEOF_USER_FPREGS_STRUCT)
+            .fill((byte) 0);
+    ptrace(PTRACE_GETFPREGS, buffer.address());
+    return buffer.toArray(JAVA_BYTE);
   }
 
   public void writeRegisters() {

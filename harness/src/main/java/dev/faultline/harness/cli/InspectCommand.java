@@ -1,0 +1,172 @@
+package dev.faultline.harness.cli;
+
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryReader;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.UserError;
+import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.run.Inspection;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.ExitCode;
+import dev.faultline.results.RunDirectory;
+import dev.faultline.results.text.NumberText;
+import dev.faultline.results.text.ResultScreen;
+import dev.faultline.results.text.ScreenStyle;
+import dev.faultline.results.text.ShellCommand;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    name = "inspect",
+    description = {
+      "Replay a simulated run to a given time, and dump its nodes.",
+      "Writes each node's data directory, the stacks of its threads, and a core file of each Linux process into inspect/TIME in the run's directory."
+    },
+    footer = {
+      "Examples:",
+      "  faultline inspect latest --at 3.5s",
+      "  faultline inspect latest --at 3.5s --events calls.txt --events-from 3.4s"
+    },
+    exitCodeList = {
+      "0:The state of the nodes was written.",
+      "2:The replay differs from the stored run, or ended before that time.",
+      "4:The environment is not ready; see 'faultline doctor'.",
+      "254:Invalid option or input."
+    })
+final class InspectCommand extends FaultlineCommand {
+
+  @Parameters(paramLabel = "RUN", description = "Directory of a simulated run, or 'latest'.")
+  Path run = Path.of(RunDirectory.LATEST);
+
+  @Option(
+      names = "--at",
+      paramLabel = "TIME",
+      required = true,
+      description = "Time since the clients started, as findings and reports show it.")
+  String at = "";
+
+  @Option(
+      names = "--out",
+      paramLabel = "DIR",
+      description = "Directory in which 'latest' is looked up. Default: results/runs.")
+  Path out = Path.of("results", "runs");
+
+  @Mixin EventOptions events = new EventOptions();
+
+  @Override
+  public Integer call() throws IOException, EnvironmentException {
+    Duration time = read("--at", at, HumanDuration::parse);
+    RunDirectory directory =
+        RunDirectory.open(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
+    GivenOptions options = GivenOptions.read(directory.scenarioYaml());
+    Scenario scenario =
+        Scenario.resolve(
+            options.overlaidWith(
+                GivenOptions.ofOptions(
+                    Map.of(FaultSettings.PLAN, directory.planJson().toAbsolutePath().toString()))));
+    if (scenario.cluster().kind() != ClusterKind.SIMULATED) {
+      throw new UserError(
+          directory.path().toString(), "only a run with --cluster simulated can be replayed");
+    }
+    History stored = HistoryReader.read(directory.historyNdjson());
+    long lastNanos = stored.size() == 0 ? 0 : stored.event(stored.size() - 1).timeNanos();
+    if (time.toNanos() > lastNanos) {
+      throw mistake("--at: the run ended at " + NumberText.seconds(lastNanos) + " s");
+    }
+    events.check(this, scenario);
+    try (RunSetup setup = RunSetup.of(scenario)) {
+      if (setup.request().needsPatchedJvm()) {
+        return PatchedJvmCommand.run(spec);
+      }
+      Path target = createTarget(directory, time);
+      CompletableFuture<Void> end = new CompletableFuture<>();
+      try (GracefulExit unused = new GracefulExit(() -> end.complete(null))) {
+        return report(
+            events.watching(
+                this,
+                setup.request(),
+                request -> Inspection.of(request, stored, time, target, end)),
+            time,
+            target);
+      }
+    }
+  }
+
+  /** Creates a new directory, since the user may have put files into that of an earlier call. */
+  private static Path createTarget(RunDirectory run, Duration time) throws IOException {
+    Path parent = Files.createDirectories(run.path().resolve("inspect"));
+    String name = BigDecimal.valueOf(time.toNanos(), 9).stripTrailingZeros().toPlainString() + "s";
+    Path target = parent.resolve(name);
+    for (int number = 2; Files.exists(target); number++) {
+      target = parent.resolve(name + "-" + number);
+    }
+    return Files.createDirectory(target);
+  }
+
+  private int report(Optional<Inspection> result, Duration time, Path target) {
+    ScreenStyle style = new RunOutput(err()).style();
+    String unknown = ExitCode.UNKNOWN.word();
+    String instant = NumberText.seconds(time.toNanos()) + " s";
+    if (result.isEmpty()) {
+      print(
+          new ResultScreen(style, unknown, "the replay ended before " + instant)
+              .endWith("logs", ShellCommand.portable(target.resolve("logs"))));
+      return ExitCode.UNKNOWN.status();
+    }
+    Inspection inspection = result.get();
+    ResultScreen screen =
+        inspection
+            .divergence()
+            .map(first ->
+                new ResultScreen(
+                    style,
+                    unknown,
+                    "the replay differs from the stored run from %s on, so this is another run's state at %s; has the program changed?"
+                        .formatted(NumberText.seconds(first.toNanos()) + " s", instant)))
+            .orElseGet(() ->
+                new ResultScreen(
+                    style,
+                    "STOPPED",
+                    "at " + instant + "; up to then, the replay matches the stored history"));
+    inspection.nodes().forEach(node -> screen.text(node.name(), describe(node)));
+    inspection.nodes().stream()
+        .flatMap(node -> node.snapshot().cores().stream())
+        .findFirst()
+        .ifPresent(core ->
+            screen.verbatim(
+                "debug",
+                ShellCommand.words(
+                    List.of(
+                        "gdb", core.program().toString(), ShellCommand.portable(core.file())))));
+    print(screen.endWith("files", ShellCommand.portable(target)));
+    return inspection.divergence().isPresent() ? ExitCode.UNKNOWN.status() : 0;
+  }
+
+  private static String describe(Inspection.Node node) {
+    List<String> files = new ArrayList<>(List.of("data/"));
+    if (!node.snapshot().threads().isEmpty()) {
+      files.add(
+          "stacks.txt (" + NumberText.count(node.snapshot().threads().size(), "thread") + ")");
+    }
+    node.snapshot().cores().forEach(core -> files.add(String.valueOf(core.file().getFileName())));
+    return node.condition().name().toLowerCase(Locale.ROOT) + ": " + String.join(", ", files);
+  }
+}

@@ -1,0 +1,130 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.History;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.interpreter.Recorder;
+import dev.faultline.harness.run.SimulatedRun.SimulatedEnvironment;
+import dev.faultline.harness.simulation.NodeSnapshot;
+import dev.faultline.harness.simulation.VirtualCluster;
+import dev.faultline.harness.simulation.sites.SourceLines;
+import dev.faultline.nemeses.NodeCondition;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * The state of a simulated run at one instant, which a replay has written to a directory.
+ *
+ * @param nodes what was written for each node
+ * @param divergence the time of the first event in which the replay differs from the stored history
+ */
+public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
+
+  /** One node. Its files are in {@code data}, and its threads in {@code stacks.txt}. */
+  public record Node(String name, NodeCondition condition, NodeSnapshot snapshot) {}
+
+  /**
+   * Replays a run up to the time {@code at} of its history, and writes each node's files, stacks
+   * and core files into a subdirectory of {@code directory}. The logs so far go to {@code logs}
+   * there.
+   *
+   * @param stored the history that the replay should repeat
+   * @param end abandons the replay when it completes
+   * @return empty if the replay ended or was abandoned before that time
+   */
+  public static Optional<Inspection> of(
+      RunRequest request, History stored, Duration at, Path directory, CompletableFuture<Void> end)
+      throws EnvironmentException, IOException {
+    SimulatedEnvironment world = new SimulatedEnvironment(request, directory.resolve("logs"), end);
+    List<Event> replayed = new ArrayList<>();
+    CompletableFuture<Inspection> taken = new CompletableFuture<>();
+    Runnable take =
+        () -> {
+          try {
+            taken.complete(
+                new Inspection(
+                    snapshots(world.cluster(), directory), divergence(stored, replayed, at)));
+          } catch (IOException e) {
+            taken.completeExceptionally(e);
+          }
+          end.complete(null);
+        };
+    Recorder recorder =
+        event -> {
+          if (replayed.isEmpty()) { // The first event marks time 0.
+            world.scheduler().after(at.toNanos(), take);
+          }
+          replayed.add(event);
+        };
+    var unused =
+        world.awaitUnlessGivenUp(
+            new ClusterPhase(
+                    request, world, () -> recorder, RunListener.SILENT, new Interruptions(), null)
+                .carryOut());
+    if (!taken.isDone()) {
+      return Optional.empty();
+    }
+    Inspection inspection = LocalEnvironment.result(taken);
+    inspection.writeStacks(
+        directory); // Outside the event loop, since finding source lines is slow.
+    return Optional.of(inspection);
+  }
+
+  private static List<Node> snapshots(VirtualCluster cluster, Path directory) throws IOException {
+    List<Node> nodes = new ArrayList<>();
+    for (String name : cluster.nodes()) {
+      Path folder = Files.createDirectories(directory.resolve(name));
+      cluster.copyData(name, folder.resolve(NodeSnapshot.DATA));
+      nodes.add(new Node(name, cluster.processCondition(name), cluster.snapshot(name, folder)));
+    }
+    return nodes;
+  }
+
+  private static Optional<Duration> divergence(History stored, List<Event> replayed, Duration at) {
+    for (int i = 0; i < Math.max(stored.size(), replayed.size()); i++) {
+      Event expected = i < stored.size() ? stored.event(i) : null;
+      Event actual = i < replayed.size() ? replayed.get(i) : null;
+      if (!Objects.equals(expected, actual)) {
+        return Stream.of(expected, actual)
+            .filter(Objects::nonNull)
+            .map(event -> Duration.ofNanos(event.timeNanos()))
+            .min(Comparator.naturalOrder())
+            .filter(time -> time.compareTo(at) < 0);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private void writeStacks(Path directory) throws IOException {
+    SourceLines sourceLines = new SourceLines();
+    // Resolving all frames together starts addr2line only once for each binary.
+    var unused =
+        sourceLines.resolve(
+            nodes.stream()
+                .flatMap(node -> node.snapshot.threads().stream())
+                .flatMap(thread -> thread.frames().stream())
+                .toList());
+    for (Node node : nodes) {
+      StringBuilder text = new StringBuilder();
+      for (NodeSnapshot.ThreadStack thread : node.snapshot.threads()) {
+        text.append(thread.title()).append('\n');
+        sourceLines
+            .resolve(thread.frames())
+            .forEach(frame -> text.append("    ").append(frame).append('\n'));
+        text.append('\n');
+      }
+      if (!text.isEmpty()) {
+        Files.writeString(directory.resolve(node.name).resolve("stacks.txt"), text);
+      }
+    }
+  }
+}
