@@ -87,6 +87,7 @@ public final class HuntRecord {
   @JsonProperty(isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private Map<String, Long> accepted = new TreeMap<>();
+
   private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */

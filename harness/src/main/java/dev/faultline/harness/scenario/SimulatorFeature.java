@@ -23,7 +23,9 @@ public enum SimulatorFeature {
   public boolean isNeededBy(FaultPlan plan, int nodes) {
     return switch (this) {
       case BACKGROUND_FAULTS -> !plan.kinds().stream().allMatch(StandardFault.UPGRADE::equals);
-      case WRITE_TRACKING -> plan.needs(nodes).contains(Capability.DISK) || plan.needs(nodes).contains(Capability.FAILPOINTS);
+      case WRITE_TRACKING ->
+          plan.needs(nodes).contains(Capability.DISK)
+              || plan.needs(nodes).contains(Capability.FAILPOINTS);
     };
   }
 

@@ -141,7 +141,13 @@ class SiteSearchTest {
     assertThat(coverage.notHit()).containsExactly(DEFRAG, LOG);
     coverage.add(run(2, Verdict.valid(), Map.of(DEFRAG, 2L), DEFRAG));
     new HuntFile(
-            new Seed(1), Optional.empty(), new LinkedHashMap<>(), Shard.WHOLE, record, new Corpus())
+            new Seed(1),
+            Optional.empty(),
+            new LinkedHashMap<>(),
+            List.of(),
+            Shard.WHOLE,
+            record,
+            new Corpus())
         .write(directory);
 
     SiteCoverage read = HuntFile.read(directory).record().callSites();
