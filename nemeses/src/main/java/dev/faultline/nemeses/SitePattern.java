@@ -50,7 +50,10 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
     String target = parts.group(2);
     String functions = parts.group(3) == null ? "" : parts.group(3).replaceAll("::|\\$", ".");
     return new SitePattern(
-        SiteCall.values()[calls.indexOf(call)],
+        Arrays.stream(SiteCall.values())
+            .filter(each -> each.word().equals(call))
+            .findFirst()
+            .orElseThrow(),
         target == null || target.isEmpty() ? ANY : target,
         Arrays.stream(functions.split("/")).filter(each -> !each.isEmpty()).toList(),
         parts.group(4) == null ? "" : parts.group(4));
