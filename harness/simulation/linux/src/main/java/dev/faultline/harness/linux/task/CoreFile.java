@@ -47,6 +47,7 @@ import java.util.List;
  * {@code coredump_filter}, unchanged mappings of files are left out. Threads have their virtual
  * ids, which the program's memory also contains. See core(5).
  */
+@SuppressWarnings("ByteBufferBackingArray") // Structs.allocate returns whole heap buffers.
 final class CoreFile {
 
   private static final int CHUNK_BYTES = 1 << 16;
