@@ -77,7 +77,10 @@ public record FailpointText(Failpoint failpoint, String node, Duration from, Dur
           "unknown action '" + word + "'" + NearestName.hint(word, words),
           "The actions of a failpoint are " + String.join(", ", words) + ".");
     }
-    return Failpoint.Action.values()[words.indexOf(word)];
+    return Arrays.stream(Failpoint.Action.values())
+        .filter(action -> action.word().equals(word))
+        .findFirst()
+        .orElseThrow();
   }
 
   private static String value(String keyword, Iterator<String> words) {
