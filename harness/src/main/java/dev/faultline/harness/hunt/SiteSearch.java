@@ -125,7 +125,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
           case FSYNC -> 4;
           case WRITE, CREATE, UNLINK, RESIZE, SEND -> 1;
         };
-    return ofCall / Math.sqrt(site.calls()) / Math.pow(1 + site.attempts(), 2);
+    return ofCall / Math.sqrt((double) site.calls()) / Math.pow(1.0 + site.attempts(), 2);
   }
 
   private List<Action> actionsAt(SiteCall call) {
