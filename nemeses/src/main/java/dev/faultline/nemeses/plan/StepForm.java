@@ -90,7 +90,7 @@ record StepForm(
         failpoint == null ? null : failpoint.timing().word(),
         failpoint == null ? null : failpoint.site().toString(),
         failpoint == null || failpoint.call() == 1 ? null : failpoint.call(),
-        failpoint == null || !failpoint.isOptional() ? null : true);
+        (failpoint == null || !failpoint.isOptional()) ? null : true);
   }
 
   private static @Nullable String text(Duration duration) {
