@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class NarrowWalksTest {
 
-  private static final int HISTORIES = Integer.getInteger("faultline.oracle.passes", 200);
+  private static final int HISTORIES = Integer.getInteger("faultline.oracle.passes", 500);
   private static final int PARTS = 4;
   private static final int MAX_OPERATIONS = 8;
   private static final int MAX_WIDTH = 3;
