@@ -104,6 +104,9 @@ record Replay(
    */
   Optional<Long> divergenceNanos() {
     History stored = violation.history();
+    if (!NemesisEvents.clockIn(stored).equals(NemesisEvents.clockIn(history))) {
+      return Optional.of(0L); // The start-up took a different time.
+    }
     for (int i = 0; i <= violation.lastEvent(); i++) {
       boolean isSame =
           i < history.size()

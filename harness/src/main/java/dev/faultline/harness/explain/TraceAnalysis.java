@@ -144,7 +144,7 @@ final class TraceAnalysis {
         shownOperations(violation).stream()
             .mapToLong(history::timeNanos)
             .min()
-            .orElse(Math.max(0, violation.nanos() - DEFAULT_INTERVAL_NANOS));
+            .orElse(violation.nanos() - DEFAULT_INTERVAL_NANOS); // Negative during start-up.
     return operations.values().stream()
         .limit(1)
         .flatMap(trace -> trace.read().isEmpty() ? trace.lastHeard().stream() : Stream.empty())
