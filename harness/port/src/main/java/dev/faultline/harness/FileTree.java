@@ -10,6 +10,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,14 @@ public final class FileTree {
   public static void deleteOnExit(Path root) throws IOException {
     try (Stream<Path> files = Files.walk(root)) { // The JVM deletes in reverse order.
       files.map(Path::toFile).forEach(File::deleteOnExit);
+    }
+  }
+
+  /** Creates {@code directory} if necessary, and writes {@code files} into it by name. */
+  public static void write(Path directory, Map<String, byte[]> files) throws IOException {
+    Files.createDirectories(directory);
+    for (Map.Entry<String, byte[]> file : files.entrySet()) {
+      Files.write(directory.resolve(file.getKey()), file.getValue());
     }
   }
 }

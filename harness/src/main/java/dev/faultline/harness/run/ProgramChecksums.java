@@ -6,7 +6,6 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.scenario.ClusterSettings;
-import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.results.RunDirectory;
@@ -56,7 +55,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
         cluster.kind() == ClusterKind.PROCESS || cluster.kind() == ClusterKind.SIMULATED;
     // The bundled server is part of Faultline, whose version a run records anyway.
     boolean isBundled =
-        request.system() instanceof SimulatedSystem && cluster.options().program().isEmpty();
+        SimulatorChoice.inProcess(request.system()).isPresent()
+            && cluster.options().program().isEmpty();
     if (isLocal && !isBundled) {
       commandWords(request.system(), cluster.options(), cluster)
           .forEach(word -> files.addAll(filesIn(word)));

@@ -69,7 +69,7 @@ class ExplainCommandTest {
         .map(Message::type)
         .contains("AppendRequest");
     assertThat(explanation.branchPoints())
-        .hasSize(2)
+        .hasSize(1) // The violation occurs at time 0, so all branches start there.
         .allMatch(point -> point.rate().runs() == 10 && point.rate().failures() == 10);
     assertThat(explanation.story().getLast().text()).startsWith("=> Invariant violated");
     assertThat(run.resolve("trace.json")).content().startsWith("{\"traceEvents\":[");

@@ -23,9 +23,9 @@ class LateFaultsTest {
   private static final String PLAN =
       """
       {"version": 1, "steps": [
-        {"id": "early", "at": "0s", "for": "1s", "fault": "slow:one"},
-        {"id": "late", "at": "1500ms", "for": "100ms", "fault": "disk:slow"},
-        {"id": "next", "after": {"event": "fault-stopped", "step": "late"}, "for": "100ms", "fault": "pause:one"}]}
+        {"id": "early", "at": "0s", "for": "1s", "fault": "slow:one", "nodes": ["n2"], "latency": "50ms"},
+        {"id": "late", "at": "1500ms", "for": "100ms", "fault": "disk:slow", "nodes": ["n2"], "latency": "50ms"},
+        {"id": "next", "after": {"event": "fault-stopped", "step": "late"}, "for": "100ms", "fault": "pause:one", "nodes": ["n2"]}]}
       """;
 
   private static Candidate candidate() throws Exception {

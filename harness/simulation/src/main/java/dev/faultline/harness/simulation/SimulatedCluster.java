@@ -3,6 +3,7 @@ package dev.faultline.harness.simulation;
 import static dev.faultline.nemeses.NodeCondition.ABSENT;
 
 import dev.faultline.checkers.About;
+import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.NodeExit;
@@ -347,7 +348,7 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public void copyData(String name, Path target) throws IOException {
-    host(name).disk.copyTo(target);
+    FileTree.write(target, host(name).disk.contents());
   }
 
   @Override

@@ -9,10 +9,9 @@ import dev.faultline.raft.log.LogFile;
 import dev.faultline.raft.log.MemoryDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,16 +60,17 @@ final class SimulatedDisk {
     return directory;
   }
 
-  /** Writes the files, including unsynced changes, into the real directory {@code target}. */
-  void copyTo(Path target) throws IOException {
-    Files.createDirectories(target);
+  /** Returns the content of each file by name, including unsynced changes. */
+  Map<String, byte[]> contents() throws IOException {
+    Map<String, byte[]> contents = new LinkedHashMap<>();
     for (String name : directory.names()) {
       try (LogFile file = directory.open(name)) {
         ByteBuffer content = ByteBuffer.allocate((int) file.sizeBytes());
         file.read(content, 0);
-        Files.write(target.resolve(name), content.array());
+        contents.put(name, content.array());
       }
     }
+    return contents;
   }
 
   SimulatedJournal journal() {
