@@ -92,6 +92,16 @@ public interface SimulatedMachine {
    *
    * @param event creates the event; called only if there is an observer
    */
+  default void report(Supplier<? extends NodeEvent> event) {
+    tell(event);
+  }
+
+  /**
+   * The former name of {@link #report}, which calls this method unless it is overridden.
+   *
+   * @deprecated Call {@link #report} instead.
+   */
+  @Deprecated
   void tell(Supplier<? extends NodeEvent> event);
 
   /**

@@ -223,7 +223,7 @@ final class NodeIncarnation implements SimulatedMachine {
 
   @Override
   public void send(String peer, Object message, int sizeBytes) {
-    tell(() -> new NodeEvent.Sent(worldNanos(), node(), peer, message, sizeBytes));
+    report(() -> new NodeEvent.Sent(worldNanos(), node(), peer, message, sizeBytes));
     if (host.lives(this) && !host.isUnplugged()) {
       emit(() ->
           cluster.network.send(
@@ -272,8 +272,14 @@ final class NodeIncarnation implements SimulatedMachine {
   }
 
   @Override
+  public void report(Supplier<? extends NodeEvent> event) {
+    cluster.report(event);
+  }
+
+  @Override
+  @SuppressWarnings("deprecation")
   public void tell(Supplier<? extends NodeEvent> event) {
-    cluster.tell(event);
+    cluster.report(event);
   }
 
   @Override

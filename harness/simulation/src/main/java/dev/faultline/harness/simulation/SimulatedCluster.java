@@ -180,7 +180,7 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   /** Reports a trace event. The event is not even created if there is no listener. */
-  void tell(Supplier<? extends NodeEvent> event) {
+  void report(Supplier<? extends NodeEvent> event) {
     if (!watch.equals(NodeWatch.NONE)) {
       watch.happened(event.get());
     }

@@ -132,7 +132,7 @@ final class SimulatedHost implements VirtualCluster.Node {
     awaitsRepair = false;
     begun.perform(() -> {
       begun.runs(cluster.simulate(begun));
-      begun.tell(() -> new NodeEvent.Began(begun.worldNanos(), name, lives, repaired));
+      begun.report(() -> new NodeEvent.Began(begun.worldNanos(), name, lives, repaired));
       if (disk.isDamaged()) {
         throw new InvariantViolationException(
             ClusterInvariant.DAMAGE_NOTICED,
@@ -170,7 +170,7 @@ final class SimulatedHost implements VirtualCluster.Node {
     awaitsRepair = false;
     Supplier<List<MachineEvent.LeftFile>> files = disk.crash(cluster.random, world);
     if (lived) {
-      cluster.tell(
+      cluster.report(
           () -> new MachineEvent.LostPower(cluster.scheduler.nowNanos(), name, files.get()));
     }
     List<Runnable> callers = List.copyOf(hangUps);
@@ -198,7 +198,7 @@ final class SimulatedHost implements VirtualCluster.Node {
 
   /** Crashes the node, and reports it as having exited unexpectedly with {@code cause}. */
   void fail(Throwable cause) {
-    cluster.tell(() -> new NodeEvent.Failed(cluster.scheduler.nowNanos(), name, cause));
+    cluster.report(() -> new NodeEvent.Failed(cluster.scheduler.nowNanos(), name, cause));
     crash(NodeCondition.EXITED);
     cluster.died(name, cause);
   }
@@ -230,7 +230,7 @@ final class SimulatedHost implements VirtualCluster.Node {
 
   /** Emits a trace event for a fault that the simulator injects into this node. */
   void struck(String what) {
-    cluster.tell(() -> new MachineEvent.Struck(cluster.scheduler.nowNanos(), name, what));
+    cluster.report(() -> new MachineEvent.Struck(cluster.scheduler.nowNanos(), name, what));
   }
 
   boolean standsStill() {

@@ -139,7 +139,7 @@ final class PaxosInvariants extends WatchedIncarnation {
       case MultiPaxosMessage.Prepare prepare -> {
         PaxosEvent.Asked asks =
             new PaxosEvent.Asked(machine.worldNanos(), node, prepare.number(), prepare.firstSlot());
-        machine.tell(() -> asks);
+        machine.report(() -> asks);
         proposes(prepare.number());
         promises(prepare.number(), asks); // A prepare request is also a promise by its sender.
       }
@@ -151,7 +151,7 @@ final class PaxosInvariants extends WatchedIncarnation {
                 promise.number(),
                 to.name(),
                 promise.accepted().stream().map(PaxosInvariants::toEventProposal).toList());
-        machine.tell(() -> promises);
+        machine.report(() -> promises);
         promises(promise.number(), promises);
       }
       case MultiPaxosMessage.Accept request -> {

@@ -446,7 +446,7 @@ final class RaftInvariants extends WatchedIncarnation {
       case RaftMessage.VoteResponse answer when answer.granted() && answer.preVote() -> {
         RaftEvent.PreVoted would =
             new RaftEvent.PreVoted(machine.worldNanos(), node, answer.term(), to.name());
-        machine.tell(() -> would);
+        machine.report(() -> would);
         ballots.preVoted(would);
       }
       case RaftMessage.VoteResponse answer when answer.granted() -> vote(answer, to);
@@ -477,7 +477,7 @@ final class RaftInvariants extends WatchedIncarnation {
             candidate.name(),
             votedWith,
             ballots.end(candidate.name(), message.term()));
-    machine.tell(() -> vote);
+    machine.report(() -> vote);
     ballots.voted(vote);
     List<NodeEvent> votes = ballots.votesOf(node, message.term());
     if (votes.size() > 1) {

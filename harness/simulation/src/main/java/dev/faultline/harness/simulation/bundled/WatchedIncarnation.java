@@ -124,7 +124,7 @@ abstract class WatchedIncarnation implements HostedNode.Host {
 
   /** Emits a trace event. The event is created only if the run is being traced. */
   final void emit(EventMaker event) {
-    machine.tell(() -> event.make(machine.worldNanos(), node));
+    machine.report(() -> event.make(machine.worldNanos(), node));
   }
 
   @Override

@@ -28,7 +28,7 @@ final class SharedMachines {
             (_, method, arguments) ->
                 switch (method.getName()) {
                   case "node" -> name;
-                  case "tell", "reached" -> name; // No test listens.
+                  case "report", "reached" -> name; // No test listens.
                   case "onceDurable" -> {
                     ((Runnable) arguments[0]).run();
                     yield name;

@@ -247,7 +247,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
    * thread.
    */
   void main(JavaCommand command) {
-    command.differences().forEach(this::tell);
+    command.differences().forEach(this::logDifference);
     try {
       Method main = loader.loadClass(command.mainClass()).getMethod("main", String[].class);
       main.setAccessible(true); // Its class need not be public.
@@ -467,7 +467,7 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   @Override
-  public void tell(String difference) {
+  public void logDifference(String difference) {
     if (reportedDifferences.add(difference)) {
       output.println("[simulation: " + difference + "]");
     }

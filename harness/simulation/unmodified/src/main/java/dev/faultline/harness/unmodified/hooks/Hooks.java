@@ -153,7 +153,7 @@ public final class Hooks {
     boolean removeExitHook(Thread hook);
 
     /** Logs a way in which the simulated process differs from a real one. */
-    void tell(String difference);
+    void logDifference(String difference);
 
     /**
      * Returns this process's values of settings that are normally JVM-wide, under keys that the
@@ -754,7 +754,7 @@ public final class Hooks {
     if (process == null) {
       System.gc();
     } else {
-      process.tell("System.gc() does nothing here, so weak references are not cleared");
+      process.logDifference("System.gc() does nothing here, so weak references are not cleared");
     }
   }
 
