@@ -114,7 +114,7 @@ final class RegisterOrders implements VersionOrder {
   }
 
   /** Returns whether the system reported a revision for every ordered version. */
-  boolean isTold() {
+  boolean hasAllRevisions() {
     return known.all().stream()
         .allMatch(step -> sources.revisions().of(step.after()) != Revisions.UNKNOWN);
   }

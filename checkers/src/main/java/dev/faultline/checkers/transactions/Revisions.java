@@ -19,14 +19,17 @@ final class Revisions {
   private final Transactions transactions;
   private final VersionTable versions;
   private final long[] revisions;
-  private final int[] tellers;
+
+  /** For each version, the first transaction that reported its revision. */
+  private final int[] reporters;
+
   private boolean oneEach = true;
 
   private Revisions(Transactions transactions, int count) {
     this.transactions = transactions;
     this.versions = transactions.versions;
     this.revisions = new long[count];
-    this.tellers = new int[count];
+    this.reporters = new int[count];
   }
 
   /** Returns an instance in which all revisions are unknown. */
@@ -39,9 +42,9 @@ final class Revisions {
    * two transactions share one.
    */
   static Revisions of(Transactions transactions, AnomalyCollector found) {
-    boolean told = transactions.hasRevisions();
-    Revisions revisions = new Revisions(transactions, told ? transactions.versions.count() : 0);
-    if (told) {
+    boolean hasRevisions = transactions.hasRevisions();
+    Revisions revisions = new Revisions(transactions, hasRevisions ? transactions.versions.count() : 0);
+    if (hasRevisions) {
       revisions.collect(found);
       for (int t = 0; t < transactions.count() && revisions.oneEach; t++) {
         revisions.oneEach = revisions.ofTransaction(t) >= UNKNOWN;
@@ -65,7 +68,7 @@ final class Revisions {
   private void collect(AnomalyCollector found) {
     for (int op = 0; op < transactions.operations(); op++) {
       if (transactions.revision(op) > UNKNOWN && isPlain(transactions.value(op))) {
-        told(op, found);
+        recordRevisionOf(op, found);
       }
     }
   }
@@ -76,14 +79,14 @@ final class Revisions {
         && !versions.isIntermediate(version);
   }
 
-  private void told(int op, AnomalyCollector found) {
+  private void recordRevisionOf(int op, AnomalyCollector found) {
     int t = transactions.transactionOf(op);
     int version = transactions.value(op);
     long revision = transactions.revision(op);
     long known = revisions[version];
     if (known == UNKNOWN) {
       revisions[version] = revision;
-      tellers[version] = t;
+      reporters[version] = t;
     } else if (known != revision) {
       found.add(
           Anomaly.CYCLIC_VERSIONS,
@@ -91,7 +94,7 @@ final class Revisions {
           key ->
               "value %s of %s has two mod revisions: T1 saw %s and T2 saw %s"
                   .formatted(versions.text(version), key, known, revision),
-          tellers[version],
+          reporters[version],
           t);
     }
   }

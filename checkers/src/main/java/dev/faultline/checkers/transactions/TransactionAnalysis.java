@@ -166,7 +166,7 @@ final class TransactionAnalysis {
   private static TransactionAnalysis withKeyGuarantees(TransactionAnalysis first) {
     if (!first.broken().isEmpty()
         || !(first.dependencies.order() instanceof RegisterOrders registers)
-        || registers.isTold()) {
+        || registers.hasAllRevisions()) {
       return first;
     }
     Map<KeyConsistency, Set<ConsistencyModel>> promised = new EnumMap<>(KeyConsistency.class);

@@ -26,9 +26,9 @@ record VersionOrderExplainer(
       return isInitial ? "" : reason(way.getFirst());
     }
     Revisions revisions = sources.revisions();
-    boolean told =
+    boolean isOrderedByRevision =
         revisions.of(before) != Revisions.UNKNOWN && revisions.of(before) < revisions.of(after);
-    return told ? byRevision(before, after) : inWords(way);
+    return isOrderedByRevision ? byRevision(before, after) : inWords(way);
   }
 
   String inWords(List<Step> way) {

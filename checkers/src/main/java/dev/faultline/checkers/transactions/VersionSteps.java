@@ -58,7 +58,7 @@ record VersionSteps(
     return steps.stream()
         .flatMap(step ->
             step.accesses().isEmpty()
-                ? Stream.of(step.before(), step.after()).flatMap(this::teller)
+                ? Stream.of(step.before(), step.after()).flatMap(this::writerOrReader)
                 : step.accesses().stream())
         .map(Access::transaction)
         .distinct()
@@ -69,7 +69,7 @@ record VersionSteps(
    * Returns the access that wrote {@code version}, or else one that read it. Returns nothing for
    * the initial state.
    */
-  private Stream<Access> teller(int version) {
+  private Stream<Access> writerOrReader(int version) {
     VersionTable versions = transactions.versions;
     List<Access> all = accesses.get(versions.keyOf(version));
     return Stream.concat(
@@ -112,13 +112,13 @@ record VersionSteps(
    * anomaly, are left unordered.
    */
   private void byRevision(int key, List<Step> steps) {
-    Map<Long, List<Integer>> told = new TreeMap<>();
+    Map<Long, List<Integer>> byRevision = new TreeMap<>();
     for (int version : revisions.isEmpty() ? new int[0] : versions(key)) {
-      told.computeIfAbsent(revisions.of(version), unused -> new ArrayList<>()).add(version);
+      byRevision.computeIfAbsent(revisions.of(version), unused -> new ArrayList<>()).add(version);
     }
-    told.remove(Revisions.UNKNOWN);
+    byRevision.remove(Revisions.UNKNOWN);
     int last = Access.NONE;
-    for (List<Integer> versions : told.values()) {
+    for (List<Integer> versions : byRevision.values()) {
       if (versions.size() == 1) {
         add(steps, last, versions.getFirst(), VersionSource.MOD_REVISIONS);
         last = versions.getFirst();
@@ -127,14 +127,14 @@ record VersionSteps(
   }
 
   private void writesFollowReads(int key, List<Step> steps) {
-    for (Access access : told(key)) {
+    for (Access access : knownAccesses(key)) {
       add(steps, access.read(), access.written(), VersionSource.WFR_KEYS, access, access);
     }
   }
 
   private void sequential(int key, List<Step> steps) {
     Map<Integer, Access> last = new HashMap<>();
-    for (Access access : told(key)) {
+    for (Access access : knownAccesses(key)) {
       Access before = last.put(transaction(access).process(), access);
       if (before != null) {
         follow(steps, before, access, VersionSource.SEQUENTIAL_KEYS);
@@ -163,7 +163,7 @@ record VersionSteps(
   }
 
   private List<Access> sorted(int key, ToIntFunction<Transaction> event) {
-    return told(key).stream()
+    return knownAccesses(key).stream()
         .sorted(Comparator.comparingInt(access -> event.applyAsInt(transaction(access))))
         .toList();
   }
@@ -176,7 +176,7 @@ record VersionSteps(
    * Returns the accesses to {@code key} by committed transactions that read or wrote a known
    * version.
    */
-  private List<Access> told(int key) {
+  private List<Access> knownAccesses(int key) {
     return accesses.get(key).stream()
         .filter(access -> transaction(access).isOk() && !access.isUnknown())
         .toList();
