@@ -18,6 +18,12 @@ public final class RevisionOrder {
   /** The metadata field that marks a result as served from one node's possibly stale state. */
   public static final String LOCAL = "local";
 
+  /**
+   * The metadata field that marks a result whose revision is not compared with others, because it
+   * need not obey these rules.
+   */
+  public static final String UNORDERED = "unordered";
+
   /** The functions that always change the store if they succeed. */
   private static final List<String> WRITES = List.of("write", "put", "cas", "register");
 
@@ -30,10 +36,15 @@ public final class RevisionOrder {
 
   private RevisionOrder() {}
 
-  /** Returns the revision in the metadata of {@code event}, or 0 if there is none. */
+  /** Returns whether a successful operation named {@code f} must get a new revision. */
+  public static boolean isWrite(String f) {
+    return WRITES.contains(f);
+  }
+
+  /** Returns the revision in the metadata of {@code event}, or 0 if it has none to compare. */
   public static long revision(History history, int event) {
     Json.Obj meta = history.type(event) == EventType.OK ? history.meta(event) : null;
-    return meta != null && meta.members().get("revision") instanceof Json.Int(long revision)
+    return meta != null && !meta.members().containsKey(UNORDERED) && meta.members().get("revision") instanceof Json.Int(long revision)
         ? revision
         : 0;
   }
@@ -52,7 +63,7 @@ public final class RevisionOrder {
       if (revision == 0) {
         continue;
       }
-      boolean isWrite = WRITES.contains(history.f(i));
+      boolean isWrite = isWrite(history.f(i));
       int before = highestAtInvocation.getOrDefault(history.process(i), -1);
       if (before >= 0
           && revision < revision(history, before) + (isWrite ? 1 : 0)

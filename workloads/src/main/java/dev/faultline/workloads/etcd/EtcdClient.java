@@ -100,14 +100,15 @@ public final class EtcdClient implements Client {
       case Operation.Transaction transaction -> transact(transaction);
       case StoredOperation stored ->
           GuardedWrite.perform(
-              etcd, stored.storedIn(), false, seen -> write(stored.on(seen.texts())));
+              etcd, stored.storedIn(), false, seen -> write(stored, seen));
       case LockOperation lock -> new EtcdLocks(etcd).perform(lock);
       case RevisionOperation change -> new EtcdRevisions(etcd).perform(change);
       case PaddedChange padded ->
           new EtcdRevisions(etcd).change(padded.change(), padded.paddingBytes());
       case PollWatches poll -> watches.poll(poll);
       case ReadReplica(long revision) -> new EtcdRevisions(etcd).readReplica(revision);
-      case EtcdOperation custom -> custom.perform(etcd);
+      case EtcdOperation custom when custom.hasOrderedRevision() -> custom.perform(etcd);
+      case EtcdOperation custom -> custom.perform(etcd).thenApply(EtcdClient::unordered);
       case Operation.Other other ->
           CompletableFuture.completedFuture(
               refused(
@@ -162,6 +163,23 @@ public final class EtcdClient implements Client {
     return refused(
         OperationError.COMPARE_FAILED,
         swap.key() + " was " + held + " at revision " + response.getHeader().getRevision());
+  }
+
+  /** Exempts the revision of {@code outcome}, if it has one, from the {@link RevisionOrder}. */
+  private static Outcome unordered(Outcome outcome) {
+    return outcome instanceof Outcome.Ok(Json value, Json.Obj meta)
+            && meta != null
+            && meta.members().containsKey("revision")
+        ? new Outcome.Ok(value, meta.with(RevisionOrder.UNORDERED, Json.of(true)))
+        : outcome;
+  }
+
+  /** A custom workload may give the name of a write to an operation that changes nothing. */
+  private static GuardedWrite write(StoredOperation stored, GuardedWrite.Snapshot seen) {
+    GuardedWrite write = write(stored.on(seen.texts()));
+    return write.puts().isEmpty() && RevisionOrder.isWrite(stored.f())
+        ? new GuardedWrite(Map.of(), revision -> unordered(write.outcome().apply(revision)))
+        : write;
   }
 
   private static GuardedWrite write(Effect effect) {

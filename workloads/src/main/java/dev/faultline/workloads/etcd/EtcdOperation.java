@@ -1,5 +1,6 @@
 package dev.faultline.workloads.etcd;
 
+import dev.faultline.checkers.replicas.RevisionOrder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
@@ -28,6 +29,15 @@ public interface EtcdOperation extends Operation.Other {
    * {@link CallFailure}, {@link ErrorTable} determines the outcome.
    */
   CompletionStage<Outcome> perform(EtcdTransport etcd);
+
+  /**
+   * Returns whether the {@code revision} in the metadata of a result is the store's revision at a
+   * linearizable call. Only then is it {@linkplain RevisionOrder compared} with those of other
+   * operations.
+   */
+  default boolean hasOrderedRevision() {
+    return false;
+  }
 
   /** Returns an operation that may modify the store. */
   static EtcdOperation of(

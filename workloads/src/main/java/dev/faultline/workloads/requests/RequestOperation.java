@@ -70,6 +70,11 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
     return request.word().equals(StoreRequest.COMPACT);
   }
 
+  @Override
+  public boolean hasOrderedRevision() {
+    return true;
+  }
+
   /**
    * Executes the request. "Lease not found" is recorded as an {@code ok} result, so that the model
    * checks it like any other response.

@@ -2,6 +2,14 @@ package dev.faultline.workloads.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.history.EventType;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.concurrent.CompletableFuture;
+import dev.faultline.workloads.client.StoredOperation;
+import dev.faultline.checkers.replicas.RevisionOrder;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -152,6 +160,65 @@ class EtcdClientTest {
     assertThat(invoke(writes)).isInstanceOf(Outcome.Ok.class);
     assertThat(store.asked).hasSize(1);
     assertThat(((Outcome.Ok) invoke(READ)).value()).isEqualTo(Json.of(2));
+  }
+
+  /** Registers a name, and changes nothing if it is taken. */
+  private record Register(String key) implements StoredOperation {
+
+    @Override
+    public String f() {
+      return "register";
+    }
+
+    @Override
+    public Json value() {
+      return Json.NULL;
+    }
+
+    @Override
+    public boolean isReadOnly() {
+      return false;
+    }
+
+    @Override
+    public List<String> storedIn() {
+      return List.of(key);
+    }
+
+    @Override
+    public Effect on(Map<String, String> texts) {
+      return texts.containsKey(key)
+          ? new Effect.Seen(Json.of(false))
+          : new Effect.Changed(Map.of(key, "taken"), Json.of(true));
+    }
+  }
+
+  @Test
+  void aStoredOperationThatChangesNothingNeedsNoNewRevision() {
+    assertThat(hasInversion(new Register("ann"), new Register("ann"))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 1_000})
+  void theRevisionOfACustomOperationMayMeanAnything(long revision) {
+    Operation custom =
+        EtcdOperation.reading(
+            "peek",
+            "k7",
+            Json.NULL,
+            _ -> CompletableFuture.completedFuture(EtcdTransport.done(Json.NULL, revision)));
+    assertThat(hasInversion(WRITE, custom, READ)).isFalse();
+  }
+
+  private boolean hasInversion(Operation... operations) {
+    HistoryBuilder history = new HistoryBuilder();
+    for (Operation operation : operations) {
+      Event invocation = Event.invoke(0, operation.f(), operation.key(), operation.value());
+      Outcome.Ok ok = (Outcome.Ok) invoke(operation);
+      history.append(invocation);
+      history.append(new Event(0, 0, EventType.OK, invocation.f(), invocation.key(), ok.value(), null, null, ok.meta()));
+    }
+    return RevisionOrder.firstInversion(history.build()).isPresent();
   }
 
   private Outcome invoke(Operation operation) {
