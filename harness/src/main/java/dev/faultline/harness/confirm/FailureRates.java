@@ -1,5 +1,6 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.results.explain.FailureRate;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import java.util.Locale;
@@ -45,9 +46,21 @@ public record FailureRates(Optional<Tally> before, Tally after) {
     if (after.failed() > 0 || newViolation().isPresent()) {
       return ExitCode.INVALID;
     }
-    return before.isEmpty() || needsOldRuns() || after.passed() < requiredPasses()
+    return before.isEmpty() || needsOldRuns() || after.passed() < requiredPasses() || mayHideFailures()
         ? ExitCode.UNKNOWN
         : ExitCode.VALID;
+  }
+
+  /**
+   * Returns whether the old build's failures may only have turned into other runs that do not pass.
+   * That is so if these have become significantly more frequent, by at least half the failure rate.
+   */
+  private boolean mayHideFailures() {
+    Tally old = before.orElse(Tally.EMPTY);
+    FailureRate earlier = FailureRate.of(old.others(), old.runs());
+    FailureRate now = FailureRate.of(after.others(), after.runs());
+    return now.share() - earlier.share() >= FailureRate.of(old.failed(), old.runs()).share() / 2
+        && now.pValueOfExceeding(earlier) <= FailureRate.SIGNIFICANCE;
   }
 
   /** Returns a kind of violation that only the new build had. */
@@ -76,6 +89,10 @@ public record FailureRates(Optional<Tally> before, Tally after) {
     if (after.passed() < requiredPasses()) {
       return "Weak evidence: the new build passed %d runs, and the old build's failure rate requires %d; raise --time-limit and --runs"
           .formatted(after.passed(), requiredPasses());
+    }
+    if (mayHideFailures()) {
+      return "Weak evidence: the finding did not recur, but %d of the new build's %d runs were inconclusive or had another violation, which may hide it"
+          .formatted(after.others(), after.runs());
     }
     return String.format(
         Locale.ROOT,

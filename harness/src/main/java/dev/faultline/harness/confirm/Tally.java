@@ -40,6 +40,11 @@ public record Tally(int runs, int failed, int passed, SortedMap<String, Integer>
         kinds);
   }
 
+  /** Returns the number of runs that were inconclusive or had only unrelated violations. */
+  int others() {
+    return runs - failed - passed;
+  }
+
   /** Returns a text such as {@code 14 of 20 runs fail}. */
   public String describe() {
     int invalid = violations.values().stream().mapToInt(Integer::intValue).sum();

@@ -47,6 +47,28 @@ class FailureRatesTest {
     assertThat(rates.conclusion()).contains(text);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "20, 14, 0, 200, 140, UNKNOWN",
+    "50, 5, 0, 400, 50, UNKNOWN",
+    "20, 20, 0, 75, 15, VALID",
+    "40, 10, 16, 200, 80, VALID"
+  })
+  void failuresThatMayHaveBecomeInconclusiveAreNotFixed(
+      int oldRuns, int oldFailed, int oldUnknown, int runs, int unknown, ExitCode code) {
+    FailureRates rates =
+        new FailureRates(
+            Optional.of(tally(oldRuns, oldFailed, 0, oldUnknown)), tally(runs, 0, 0, unknown));
+    assertThat(rates.exitCode()).isEqualTo(code);
+    assertThat(rates.conclusion()).startsWith(code == ExitCode.VALID ? "Fixed" : "Weak evidence");
+  }
+
+  @Test
+  void failuresThatMayHaveBecomeAKnownCrashAreNotFixed() {
+    assertThat(new FailureRates(Optional.of(tally(20, 14, 1, 0)), tally(200, 0, 140, 0)).exitCode())
+        .isEqualTo(ExitCode.UNKNOWN);
+  }
+
   @Test
   void withoutTheOldBuildAFixCanOnlyBeRefuted() {
     assertThat(new FailureRates(Optional.empty(), tally(900, 0, 0, 0)).exitCode())
