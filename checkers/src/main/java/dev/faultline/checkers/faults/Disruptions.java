@@ -12,7 +12,7 @@ public final class Disruptions {
   /** The built-in faults. Unlike maintenance and custom faults, they send no requests. */
   private static final List<String> BUILT_IN =
       List.of(
-          "partition kill pause slow lossy reset bandwidth slice disconnect clock member disk upgrade corrupt failpoint"
+          "partition kill pause slow lossy reset bandwidth slice disconnect clock member disk upgrade corrupt failpoint lost-reply failed-call slow-call call-crash"
               .split(" "));
 
   private final List<FaultWindow> faults;
@@ -45,7 +45,8 @@ public final class Disruptions {
 
   private static boolean mayCrash(FaultWindow fault) {
     return switch (fault.fault()) {
-      case "kill", "failpoint" -> true;
+      case "kill", "upgrade", "corrupt", "call-crash" -> true;
+      case "failpoint" -> !fault.detail().startsWith("stall");
       case "disk" -> fault.detail().contains("lost-writes");
       default -> false;
     };

@@ -2,6 +2,8 @@ package dev.faultline.checkers.revisions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Script;
@@ -76,13 +78,20 @@ class WatchSymptomTest {
     assertThat(kinds()).containsExactly("missed-change: deletion at the compaction revision");
   }
 
-  @Test
-  void aMissingDeletionAfterARestart() {
+  @ParameterizedTest
+  @CsvSource({
+    "kill, one n1, ' after a restart'",
+    "upgrade, forward n1, ' after a restart'",
+    "call-crash, one n1, ' after a restart'",
+    "failpoint, crash n1, ' after a restart'",
+    "failpoint, stall n1, ''"
+  })
+  void aMissingDeletionAfterARestart(String fault, String detail, String suffix) {
     script.did(2, "compact", "4");
-    script.nemesis("start", json("{'id':'f1','fault':'kill','targets':['n1']}"));
+    script.nemesis("start", json("{'id':'f1','fault':'%s','detail':'%s','targets':['n1']}".formatted(fault, detail)));
     poll("'start':4", B5);
     assertThat(kinds())
-        .containsExactly("missed-change: deletion at the compaction revision after a restart");
+        .containsExactly("missed-change: deletion at the compaction revision" + suffix);
   }
 
   @Test

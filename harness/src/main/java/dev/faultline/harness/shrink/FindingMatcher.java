@@ -43,9 +43,6 @@ public final class FindingMatcher {
   private static final Pattern VARIABLE =
       Pattern.compile("0x\\p{XDigit}+|\\b\\p{XDigit}{8,}\\b|\\d+");
 
-  /** The kinds of planned fault that end a node's process. */
-  private static final List<String> RESTARTING = List.of("kill", "crash", "upgrade", "corrupt");
-
   private final Violation original;
 
   /** The last error that the crashed node logged, with its variable parts masked. */
@@ -161,7 +158,7 @@ public final class FindingMatcher {
   }
 
   private static boolean restartsNodes(FaultWindow fault) {
-    return RESTARTING.contains(fault.fault())
+    return FaultDescription.restarts(fault)
         || FaultDescription.shape(fault).equals("lost-writes");
   }
 

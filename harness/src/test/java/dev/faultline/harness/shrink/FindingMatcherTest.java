@@ -2,6 +2,8 @@ package dev.faultline.harness.shrink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
@@ -69,6 +71,15 @@ class FindingMatcherTest {
     assertThat(restarted.accepts(run("stale-read", WRITE + fault("kill", "n3", 20) + READ)))
         .isTrue();
     assertThat(restarted.matcher().hasSymptom(calm.results)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"failpoint, crash n2: after fsync:db", "call-crash, one n2: n2 killed"})
+  void aCrashAtACallIsARestartToo(String kind, String detail) throws IOException {
+    String crash = fault(kind, "n2", 20).replace("\"one\"", '"' + detail + '"');
+
+    assertThat(run("stale-read", WRITE + crash + READ).accepts(run("stale-read", WRITE + READ)))
+        .isFalse();
   }
 
   @Test
