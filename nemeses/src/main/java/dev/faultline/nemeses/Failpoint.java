@@ -94,6 +94,12 @@ public record Failpoint(
     };
   }
 
+  /** Returns whether the call fails with ENOSPC. Other calls on files fail with EIO. */
+  public boolean failsWithFullDisk() {
+    return action == Action.ERROR
+        && (site.call() == SiteCall.WRITE || site.call() == SiteCall.CREATE);
+  }
+
   /** Returns a copy that selects {@code other} sites. */
   public Failpoint at(SitePattern other) {
     return new Failpoint(action, timing, other, call, isOptional);

@@ -269,7 +269,7 @@ record ClusterPhase(
       // Damaged data can make a node fail in any way.
       boolean mayBeDamaged = request.plan().nodesOf(StandardFault.CORRUPT).contains(exit.node());
       if ((request.system().isEnvironmentFailure(exit.exitCode()) && !mayBeDamaged)
-          || (log.reportsFullDisk() && !request.plan().kinds().contains(StandardFault.DISK))
+          || (log.reportsFullDisk() && !request.plan().mayFillDisks())
           || log.reportsPortInUse()) {
         interruptions.lose("the machine failed node " + exit.node() + ": " + log.lastLine());
       } else if (CANNOT_EXECUTE.contains(exit.exitCode())) {

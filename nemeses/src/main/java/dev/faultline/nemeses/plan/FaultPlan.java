@@ -55,6 +55,14 @@ public record FaultPlan(List<FaultStep> steps) {
     return failpoint != null && failpoint.isOptional();
   }
 
+  /** Returns whether a step may make a node's calls fail with ENOSPC. */
+  public boolean mayFillDisks() {
+    return kinds().contains(StandardFault.DISK)
+        || steps.stream()
+            .map(step -> step.fault().failpoint())
+            .anyMatch(failpoint -> failpoint != null && failpoint.failsWithFullDisk());
+  }
+
   /** Returns the capabilities that a cluster of size {@code nodes} needs to execute this plan. */
   public Set<Capability> needs(int nodes) {
     Set<Capability> needed = EnumSet.noneOf(Capability.class);

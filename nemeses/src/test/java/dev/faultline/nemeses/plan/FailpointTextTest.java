@@ -20,6 +20,17 @@ class FailpointTextTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "error before write, true",
+    "error before create, true",
+    "error before fsync, false",
+    "crash before write, false"
+  })
+  void onlyAFailedWriteOrCreationLooksLikeAFullDisk(String text, boolean expected) {
+    assertThat(plan(text).mayFillDisks()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
   @ValueSource(
       strings = {
         "crash after fsync",

@@ -261,7 +261,7 @@ public final class CallSites {
 
     /** Returns whether the error of the call on a file is ENOSPC. Otherwise it is EIO. */
     public boolean failsWithFullDisk() {
-      return site.name().call() == SiteCall.WRITE || site.name().call() == SiteCall.CREATE;
+      return armed.failpoint.failsWithFullDisk();
     }
 
     private boolean crashes() {
