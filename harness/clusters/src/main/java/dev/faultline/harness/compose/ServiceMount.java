@@ -1,5 +1,7 @@
 package dev.faultline.harness.compose;
 
+import java.nio.file.Path;
+
 /**
  * One entry of a service's {@code volumes}, as the Compose file describes it. The cluster decides
  * what is really mounted, because a run must not write to anything that existed before it.
@@ -41,6 +43,16 @@ public record ServiceMount(
     BOUND_VOLUME,
     /** A socket, device or kernel file system: read-only, or allowed with {@code host-access}. */
     HOST_RESOURCE
+  }
+
+  /** Returns whether this mount and {@code other}, of another container, have files in common. */
+  public boolean overlaps(ServiceMount other) {
+    if (isHostData() && other.isHostData()) {
+      return Path.of(source).startsWith(other.source) || Path.of(other.source).startsWith(source);
+    }
+    return (kind == Kind.VOLUME || kind == Kind.EXTERNAL_VOLUME)
+        && kind == other.kind
+        && source.equals(other.source);
   }
 
   /** Returns whether {@link #source} is a path of the user's data on the host. */

@@ -2,6 +2,8 @@ package dev.faultline.harness.docker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.faultline.harness.compose.ServiceMount;
+import com.google.common.collect.Maps;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
@@ -29,8 +31,22 @@ import org.apache.commons.compress.archivers.tar.TarConstants;
  *
  * @param directory the data directory in the container. If it is empty, as for a Compose service,
  *     the data is in the container's writable volumes, all of which belong to the run
+ * @param shared the mount points of the volumes that other containers use too. Damage there would
+ *     not be limited to this node
  */
-record ContainerData(DockerClient client, String id, String directory) {
+record ContainerData(DockerClient client, String id, String directory, List<Path> shared) {
+
+  /** Returns the mount points of {@code node} whose files another of {@code services} can see. */
+  static List<Path> sharedMounts(String node, Map<String, List<ServiceMount>> services) {
+    List<ServiceMount> others =
+        Maps.filterKeys(services, name -> !name.equals(node)).values().stream()
+            .flatMap(List::stream)
+            .toList();
+    return services.getOrDefault(node, List.of()).stream()
+        .filter(mount -> others.stream().anyMatch(mount::overlaps))
+        .map(mount -> Path.of(mount.target()).normalize())
+        .toList();
+  }
   /** A file in the container: its absolute path, and its owner and mode. */
   private record Original(Path path, TarArchiveEntry entry) {}
 
@@ -39,6 +55,7 @@ record ContainerData(DockerClient client, String id, String directory) {
         .filter(
             mount -> !Strings.isNullOrEmpty(mount.getName()) && Boolean.TRUE.equals(mount.getRW()))
         .map(ContainerData::target)
+        .filter(target -> !shared.contains(target))
         .toList();
   }
 

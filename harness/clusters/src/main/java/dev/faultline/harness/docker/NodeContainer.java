@@ -2,6 +2,7 @@ package dev.faultline.harness.docker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Maps;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.HealthState;
@@ -475,7 +476,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   private ContainerData data() {
-    return new ContainerData(client, id, service().image().dataDirectory());
+    return new ContainerData(client, id, service().image().dataDirectory(), ContainerData.sharedMounts(node, Maps.transformValues(infrastructure.services, Service::mounts)));
   }
 
   /**
