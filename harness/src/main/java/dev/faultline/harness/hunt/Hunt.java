@@ -332,19 +332,31 @@ public final class Hunt {
     String remark = "not a regression: " + beside.get() + " has the same violation with this seed";
     if (!FindingKind.allIn(sameSeed.get().run().results())
         .contains(FindingKind.parse(run.kind()))) {
-      GivenOptions hunted = common.overlaidWith(GivenOptions.ofOptions(run.drawn()));
-      NearbyRuns nearby = new NearbyRuns(request.scenario(), request.plan());
-      remark =
-          new Confirmation(FindingKind.parse(run.kind()), nearby, Optional.empty(), end)
-              .compare(
-                  Optional.of(hunted),
-                  hunted.with(ClusterSettings.SYSTEM, beside.get()),
-                  BASELINE_RUNS,
-                  unused -> {})
-              .describeBaseline(beside.get());
+      remark = compareVariations(run, request, common, beside.get());
     }
     kept.note("beside", remark);
     return Optional.of(remark);
+  }
+
+  /** A cluster that does not start must not end the hunt before the finding is reported. */
+  private String compareVariations(
+      HuntedRun run, RunRequest request, GivenOptions common, String baseline)
+      throws IOException, EnvironmentException {
+    GivenOptions hunted = common.overlaidWith(GivenOptions.ofOptions(run.drawn()));
+    NearbyRuns nearby = new NearbyRuns(request.scenario(), request.plan());
+    try {
+      return new Confirmation(FindingKind.parse(run.kind()), nearby, Optional.empty(), end)
+          .compare(
+              Optional.of(hunted),
+              hunted.with(ClusterSettings.SYSTEM, baseline),
+              BASELINE_RUNS,
+              unused -> {})
+          .describeBaseline(baseline);
+    } catch (Simulator.HangException e) {
+      throw e;
+    } catch (EnvironmentException e) {
+      return "not compared with " + baseline + ", because a cluster did not start: " + e.what();
+    }
   }
 
   /**
