@@ -10,7 +10,7 @@ import java.time.Duration;
  */
 public record CallFault(Effect effect, int exchange, Duration delay) {
 
-  /** What happens to the call. */
+  /** The effect on the call. */
   public enum Effect {
     /**
      * The request is delivered. When the reply begins, it is dropped and the connection is reset.

@@ -45,7 +45,7 @@ public final class CallInjector {
   public record Hit(Link link, String request) {}
 
   /**
-   * What to do with data.
+   * The treatment of one piece of data.
    *
    * @param delayNanos how long to hold it back before it is forwarded
    */

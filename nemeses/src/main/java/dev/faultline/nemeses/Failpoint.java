@@ -14,7 +14,7 @@ import java.util.Locale;
 public record Failpoint(
     Action action, Timing timing, SitePattern site, int call, boolean isOptional) {
 
-  /** What happens at the call. */
+  /** The fault that is injected at the call. */
   public enum Action {
     /** The node's processes are killed. Their writes survive. */
     CRASH,

@@ -143,7 +143,7 @@ public final class FaultDescription {
 
   /**
    * Returns a format for an upgrade, a corruption or a crash at a failpoint, and otherwise an empty
-   * string. The variant tells these from custom faults of the same name.
+   * string. The variant distinguishes these from custom faults of the same name.
    */
   private static String change(FaultWindow fault) {
     return switch (fault.fault() + ":" + shape(fault)) {

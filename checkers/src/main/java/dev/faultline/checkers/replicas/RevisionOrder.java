@@ -44,7 +44,9 @@ public final class RevisionOrder {
   /** Returns the revision in the metadata of {@code event}, or 0 if it has none to compare. */
   public static long revision(History history, int event) {
     Json.Obj meta = history.type(event) == EventType.OK ? history.meta(event) : null;
-    return meta != null && !meta.members().containsKey(UNORDERED) && meta.members().get("revision") instanceof Json.Int(long revision)
+    return meta != null
+            && !meta.members().containsKey(UNORDERED)
+            && meta.members().get("revision") instanceof Json.Int(long revision)
         ? revision
         : 0;
   }

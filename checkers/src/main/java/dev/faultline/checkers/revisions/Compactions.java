@@ -8,7 +8,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** What a history reveals about the store's compactions. */
+/** The store's compactions, as far as a history reveals them. */
 final class Compactions {
 
   private final History history;

@@ -8,9 +8,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * What a long-lived watch received between two polls. A segment also states how far the watch had
- * come before, so that it can be checked and understood without the earlier ones. A revision of 0
- * means "none".
+ * The responses that a long-lived watch received between two polls. A segment also states how far
+ * the watch had come before, so that it can be checked and understood without the earlier ones. A
+ * revision of 0 means "none".
  *
  * @param id identifies the watch among those of its client
  * @param prefix the prefix of the watched keys

@@ -43,7 +43,8 @@ final class Revisions {
    */
   static Revisions of(Transactions transactions, AnomalyCollector found) {
     boolean hasRevisions = transactions.hasRevisions();
-    Revisions revisions = new Revisions(transactions, hasRevisions ? transactions.versions.count() : 0);
+    Revisions revisions =
+        new Revisions(transactions, hasRevisions ? transactions.versions.count() : 0);
     if (hasRevisions) {
       revisions.collect(found);
       for (int t = 0; t < transactions.count() && revisions.oneEach; t++) {

@@ -139,7 +139,8 @@ final class TransactionReader implements HistoryReader.EventVisitor {
     operations.addAll(
         ((Json.Array) value).values(),
         outcome,
-        known.meta() != null && known.meta().members().get(MOD_REVISION) instanceof Json.Array reported
+        known.meta() != null
+                && known.meta().members().get(MOD_REVISION) instanceof Json.Array reported
             ? reported.values()
             : List.of(),
         known.meta() != null && known.meta().members().get(REVISION) instanceof Json.Int header

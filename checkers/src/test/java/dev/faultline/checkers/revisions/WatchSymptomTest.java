@@ -2,13 +2,13 @@ package dev.faultline.checkers.revisions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Script;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Watch bugs with different causes must have different kinds. Single quotes stand for double. */
 class WatchSymptomTest {
@@ -88,7 +88,9 @@ class WatchSymptomTest {
   })
   void aMissingDeletionAfterARestart(String fault, String detail, String suffix) {
     script.did(2, "compact", "4");
-    script.nemesis("start", json("{'id':'f1','fault':'%s','detail':'%s','targets':['n1']}".formatted(fault, detail)));
+    script.nemesis(
+        "start",
+        json("{'id':'f1','fault':'%s','detail':'%s','targets':['n1']}".formatted(fault, detail)));
     poll("'start':4", B5);
     assertThat(kinds())
         .containsExactly("missed-change: deletion at the compaction revision" + suffix);

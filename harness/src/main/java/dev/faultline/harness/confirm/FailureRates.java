@@ -1,8 +1,8 @@
 package dev.faultline.harness.confirm;
 
-import dev.faultline.results.explain.FailureRate;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.explain.FailureRate;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -46,7 +46,10 @@ public record FailureRates(Optional<Tally> before, Tally after) {
     if (after.failed() > 0 || newViolation().isPresent()) {
       return ExitCode.INVALID;
     }
-    return before.isEmpty() || needsOldRuns() || after.passed() < requiredPasses() || mayHideFailures()
+    return before.isEmpty()
+            || needsOldRuns()
+            || after.passed() < requiredPasses()
+            || mayHideFailures()
         ? ExitCode.UNKNOWN
         : ExitCode.VALID;
   }
@@ -101,8 +104,8 @@ public record FailureRates(Optional<Tally> before, Tally after) {
   }
 
   /**
-   * Says whether the finding is a regression, if {@link #after} are runs of an earlier {@code
-   * release}.
+   * Returns a sentence on whether the finding is a regression, if {@link #after} are runs of an
+   * earlier {@code release}.
    */
   public String describeBaseline(String release) {
     Tally hunted = before.orElse(Tally.EMPTY);

@@ -57,7 +57,7 @@ final class ConditionWait {
         : 0;
   }
 
-  /** Stops polling, and returns a clause that says whether the condition was met. */
+  /** Stops polling, and returns a clause that states whether the condition was met. */
   String stop() {
     isStopped = true;
     return switch (condition) {

@@ -47,7 +47,7 @@ final class ReplicaComparison {
   private static final int MAX_VALUE_LENGTH = 160;
   private static final int DIGEST_LENGTH = 16;
 
-  /** What one read returned. */
+  /** The result of one read. */
   private record Copy(String position, boolean isRevision, SortedMap<String, String> contents) {
 
     static Copy of(Json contents, Json.Obj meta) {

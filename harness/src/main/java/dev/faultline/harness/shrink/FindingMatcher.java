@@ -158,8 +158,7 @@ public final class FindingMatcher {
   }
 
   private static boolean restartsNodes(FaultWindow fault) {
-    return FaultDescription.restarts(fault)
-        || FaultDescription.shape(fault).equals("lost-writes");
+    return FaultDescription.restarts(fault) || FaultDescription.shape(fault).equals("lost-writes");
   }
 
   /** Returns the planned faults that were injected before {@code violation} was complete. */

@@ -2,8 +2,6 @@ package dev.faultline.harness.shrink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
@@ -20,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class FindingMatcherTest {
 

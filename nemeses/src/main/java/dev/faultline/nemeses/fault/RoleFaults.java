@@ -85,7 +85,7 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     return !roles.supporting().isEmpty() && (isOptional(kind) || kind == StandardFault.CORRUPT);
   }
 
-  /** Describes the nodes of {@code scope} as a cluster of their own. */
+  /** Describes the nodes of {@code scope} as a separate cluster. */
   private SupportedFaults within(FaultScope scope) {
     Set<Capability> capabilities = new TreeSet<>(cluster.capabilities());
     if (scope.role().reportsLeader() && scope.nodes().equals(scope.role().nodes())) {

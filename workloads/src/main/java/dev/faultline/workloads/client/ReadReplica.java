@@ -17,7 +17,7 @@ public record ReadReplica(long revision) implements Operation.Other {
 
   public static final long NEWEST = 0;
 
-  /** The metadata field that says how much of the replicated log the node has applied. */
+  /** The metadata field with the node's applied position in the replicated log. */
   public static final String POSITION = "position";
 
   /** The metadata field with the store-wide revision, if the read was linearizable. */

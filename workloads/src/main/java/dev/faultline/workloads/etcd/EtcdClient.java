@@ -99,8 +99,7 @@ public final class EtcdClient implements Client {
       case Operation.CompareAndSet swap -> compareAndSet(swap);
       case Operation.Transaction transaction -> transact(transaction);
       case StoredOperation stored ->
-          GuardedWrite.perform(
-              etcd, stored.storedIn(), false, seen -> write(stored, seen));
+          GuardedWrite.perform(etcd, stored.storedIn(), false, seen -> write(stored, seen));
       case LockOperation lock -> new EtcdLocks(etcd).perform(lock);
       case RevisionOperation change -> new EtcdRevisions(etcd).perform(change);
       case PaddedChange padded ->

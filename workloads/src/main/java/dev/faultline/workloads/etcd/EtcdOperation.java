@@ -1,7 +1,7 @@
 package dev.faultline.workloads.etcd;
 
-import dev.faultline.checkers.replicas.RevisionOrder;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.replicas.RevisionOrder;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
 import java.util.concurrent.CompletionStage;

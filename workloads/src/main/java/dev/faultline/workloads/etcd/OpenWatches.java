@@ -188,8 +188,8 @@ final class OpenWatches {
 
     /**
      * For each unanswered progress request, the watches that existed when it was sent. The response
-     * names no watch, and says nothing about one that was created after the server produced it.
-     * etcd drops some requests; a response is then applied to fewer watches than it could be.
+     * names no watch, and does not apply to one that was created after the server produced it. etcd
+     * drops some requests; a response is then applied to fewer watches than it could be.
      */
     private final Deque<List<Watch>> progressRequests = new ArrayDeque<>();
 

@@ -93,7 +93,7 @@ record RequestOperation(String group, StoreRequest request) implements EtcdOpera
 
   /**
    * Repeats the response's revision as metadata, where it is compared with those of other groups.
-   * The model alone judges a transaction with only comparisons, which etcd evaluates locally.
+   * The model alone checks a transaction with only comparisons, which etcd evaluates locally.
    */
   private Json.@Nullable Obj meta(Json answer) {
     return Members.member(answer, StoreModel.REVISION) instanceof Json.Int revision

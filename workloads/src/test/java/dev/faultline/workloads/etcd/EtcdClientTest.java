@@ -2,26 +2,26 @@ package dev.faultline.workloads.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.history.EventType;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.concurrent.CompletableFuture;
-import dev.faultline.workloads.client.StoredOperation;
-import dev.faultline.checkers.replicas.RevisionOrder;
-import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.replicas.RevisionOrder;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Operation.Transaction;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.StoredOperation;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EtcdClientTest {
 
@@ -216,7 +216,17 @@ class EtcdClientTest {
       Event invocation = Event.invoke(0, operation.f(), operation.key(), operation.value());
       Outcome.Ok ok = (Outcome.Ok) invoke(operation);
       history.append(invocation);
-      history.append(new Event(0, 0, EventType.OK, invocation.f(), invocation.key(), ok.value(), null, null, ok.meta()));
+      history.append(
+          new Event(
+              0,
+              0,
+              EventType.OK,
+              invocation.f(),
+              invocation.key(),
+              ok.value(),
+              null,
+              null,
+              ok.meta()));
     }
     return RevisionOrder.firstInversion(history.build()).isPresent();
   }

@@ -2,13 +2,13 @@ package dev.faultline.harness.docker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.faultline.harness.compose.ServiceMount;
-import com.google.common.collect.Maps;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.InspectContainerResponse;
 import com.github.dockerjava.api.exception.NotFoundException;
 import com.google.common.base.Strings;
+import com.google.common.collect.Maps;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.compose.ServiceMount;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import java.io.IOException;
@@ -47,6 +47,7 @@ record ContainerData(DockerClient client, String id, String directory, List<Path
         .map(mount -> Path.of(mount.target()).normalize())
         .toList();
   }
+
   /** A file in the container: its absolute path, and its owner and mode. */
   private record Original(Path path, TarArchiveEntry entry) {}
 

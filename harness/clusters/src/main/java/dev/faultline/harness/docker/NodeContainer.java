@@ -2,7 +2,6 @@ package dev.faultline.harness.docker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.common.collect.Maps;
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
 import com.github.dockerjava.api.command.HealthState;
@@ -18,6 +17,7 @@ import com.github.dockerjava.api.model.Mount;
 import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.Volume;
 import com.github.dockerjava.api.model.VolumesFrom;
+import com.google.common.collect.Maps;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.Service;
@@ -476,7 +476,12 @@ final class NodeContainer implements ClusterNode {
   }
 
   private ContainerData data() {
-    return new ContainerData(client, id, service().image().dataDirectory(), ContainerData.sharedMounts(node, Maps.transformValues(infrastructure.services, Service::mounts)));
+    return new ContainerData(
+        client,
+        id,
+        service().image().dataDirectory(),
+        ContainerData.sharedMounts(
+            node, Maps.transformValues(infrastructure.services, Service::mounts)));
   }
 
   /**

@@ -300,7 +300,7 @@ public final class ThreadedCluster implements ManagedCluster {
     return besideNode(node, one -> one.corrupt(corruption));
   }
 
-  /** Runs a task that can take seconds on a thread of its own, so that it delays no other fault. */
+  /** Runs a task that can take seconds on a separate thread, so that it delays no other fault. */
   private <T> CompletionStage<T> besideNode(String name, Question<T> question) {
     return BlockingProbe.ask(() -> question.of(Objects.requireNonNull(nodes.get(name), name)));
   }

@@ -27,7 +27,7 @@ public record SetupStep(
     nodes = List.copyOf(nodes);
   }
 
-  /** What a step does. */
+  /** The command or request that a step executes. */
   public sealed interface Action {}
 
   /** Runs a program on the machine of the clients, which may be simulated. */

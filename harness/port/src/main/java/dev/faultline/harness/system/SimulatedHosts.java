@@ -5,7 +5,7 @@ import java.util.Locale;
 /**
  * How the nodes of a system are addressed in a simulation of unmodified programs.
  *
- * @param mode what the nodes have of their own
+ * @param mode whether the nodes share a host
  * @param clientPort the client port of every node, if the mode is {@link Mode#SEPARATE}
  * @param peerPort the peer port, likewise
  * @param metricsPort the metrics port, likewise
@@ -15,7 +15,7 @@ public record SimulatedHosts(Mode mode, int clientPort, int peerPort, int metric
   /** All nodes run on one host. */
   public static final SimulatedHosts SHARED = new SimulatedHosts(Mode.SHARED, 0, 0, 0);
 
-  /** What the nodes have of their own. */
+  /** The degree to which the nodes share a host. */
   public enum Mode {
     /** All nodes run on {@code localhost}, and share its ports. Each is assigned different ones. */
     SHARED,

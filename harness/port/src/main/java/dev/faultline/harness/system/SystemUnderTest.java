@@ -163,7 +163,7 @@ public interface SystemUnderTest extends SystemDriver {
     return Optional.empty();
   }
 
-  /** Returns whether simulated nodes have hosts of their own. By default they share one. */
+  /** Returns whether simulated nodes have separate hosts. By default they share one. */
   default SimulatedHosts simulatedHosts() {
     return SimulatedHosts.SHARED;
   }

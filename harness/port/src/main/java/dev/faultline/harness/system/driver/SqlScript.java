@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** A setup step that executes SQL statements, each in a transaction of its own. */
+/** A setup step that executes SQL statements, each in a separate transaction. */
 public record SqlScript(SqlDriver driver, List<String> statements) implements SetupStep.Request {
 
   @Override
