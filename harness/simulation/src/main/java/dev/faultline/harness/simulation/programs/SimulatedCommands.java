@@ -107,7 +107,8 @@ final class SimulatedCommands implements CommandRunner {
           machines.beside(
               new NodeMachine.Setup(
                   CommandFiles.NAME,
-                  new Launch(words, variables),
+                  UserPath.addIfNeededBy(
+                      files.folder(command).resolve(command.file()), new Launch(words, variables)),
                   own,
                   output,
                   execution.log(),

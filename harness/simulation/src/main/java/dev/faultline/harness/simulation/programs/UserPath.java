@@ -50,6 +50,16 @@ final class UserPath {
     return addIfNeeded(launch, System.getenv().getOrDefault(PATH, ""));
   }
 
+  /** Like {@link #addIfNeeded(Launch)}, for a launch that runs {@code script} through a wrapper. */
+  static Launch addIfNeededBy(Path script, Launch launch) throws IOException {
+    return addIfNeededBy(script, launch, System.getenv().getOrDefault(PATH, ""));
+  }
+
+  static Launch addIfNeededBy(Path script, Launch launch, String path) throws IOException {
+    Launch direct = new Launch(List.of(script.toString()), ImmutableMap.of());
+    return addIfNeeded(direct, path).equals(direct) ? launch : addTo(launch, path);
+  }
+
   static Launch addIfNeeded(Launch launch, String path) throws IOException {
     Path program = Path.of(launch.words().getFirst());
     List<String> standard = new ArrayList<>(STANDARD);

@@ -40,5 +40,8 @@ class UserPathTest {
             isNeeded
                 ? bin + ":/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin"
                 : null);
+    Launch wrapper = Launch.of(List.of("/bin/sh", "-c", "exec ./node"));
+    assertThat(UserPath.addIfNeededBy(script, wrapper, bin + ":/bin:.").environment())
+        .isEqualTo(launch.environment());
   }
 }
