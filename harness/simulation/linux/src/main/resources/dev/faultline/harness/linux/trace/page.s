@@ -32,7 +32,7 @@ clock_gettime:                  # int clock_gettime(int clock, struct timespec *
   ret
 .balign 16
 gettimeofday:                   # int gettimeofday(struct timeval *to, void *)
-  movl $DATA, %r8d
+  call yield_if_late
   addq $20, (%r8)
   movq (%r8), %rax
   addq 8(%r8), %rax
@@ -51,7 +51,7 @@ gettimeofday:                   # int gettimeofday(struct timeval *to, void *)
   ret
 .balign 16
 time:                           # time_t time(time_t *to)
-  movl $DATA, %r8d
+  call yield_if_late
   addq $20, (%r8)
   movq (%r8), %rax
   addq 8(%r8), %rax
@@ -178,3 +178,11 @@ go_call:                        # Go: replaces "syscall; cmp rax, -4095" for any
   addl %ecx, QUEUED
   movl %edx, %eax
   jmp 14b
+yield_if_late:                  # sets r8 to DATA, and calls sched_yield if the slice has lasted 20 ms
+  movl $DATA, %r8d
+  cmpq $20000000, (%r8)
+  jb 1f
+  movl $24, %eax
+  syscall
+1:
+  ret
