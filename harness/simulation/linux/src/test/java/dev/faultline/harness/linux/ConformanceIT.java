@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -78,13 +79,7 @@ class ConformanceIT {
 
   @Test
   void theFastPathForGoMatchesTheKernel() throws IOException, InterruptedException {
-    Path program = folder.resolve("fastpath");
-    ProcessBuilder go =
-        new ProcessBuilder(
-            "go", "build", "-o", program.toString(), copy(folder, "fastpath.go").toString());
-    go.environment().put("CGO_ENABLED", "0");
-    go.environment().put("GOTOOLCHAIN", "local");
-    build(go);
+    Path program = compileGo("fastpath");
 
     assertConforms(program);
 
@@ -163,12 +158,43 @@ class ConformanceIT {
     assertThat(data.resolve("log")).hasContent("synced");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"load", "call", "exchange", "backoff", "gettimeofday", "time"})
+  void aSpinningThreadIsPreemptedDeterministically(String loop) throws Exception {
+    String program = compile("loop").toString();
+
+    OneProgram first = OneProgram.run(folder, 1, program, loop);
+
+    assertThat(first.output())
+        .contains("flag 1, ", "SIGTRAP blocked 1")
+        .doesNotContain("reproducible");
+    assertThat(first.time()).isBetween(Duration.ofMillis(100), Duration.ofMillis(200));
+    assertThat(OneProgram.run(folder, 1, program, loop)).isEqualTo(first);
+  }
+
   @Test
-  void aBusyWaitingThreadIsPreempted() throws IOException, InterruptedException {
-    OneProgram simulated = OneProgram.run(folder, 1, compile("loop").toString());
-    assertThat(simulated.output())
-        .contains("preempted a thread that was busy-waiting", "the other one ran");
-    assertThat(simulated.status()).isZero();
+  void aLongComputationIsNotPreempted() throws Exception {
+    assertThat(OneProgram.run(folder, 1, compile("loop").toString(), "compute").output())
+        .startsWith("flag 0, ");
+  }
+
+  @Test
+  @Tag("nightly")
+  void aLoopThatChangesMemoryIsPreemptedWithAWarning() throws Exception {
+    assertThat(OneProgram.run(folder, 1, compile("loop").toString(), "count").output())
+        .contains("preempted a thread that was busy-waiting", "flag 1, ");
+  }
+
+  @Test
+  void goroutinesThatNeverBlockArePreempted() throws Exception {
+    String program = compileGo("preemption").toString();
+
+    OneProgram first = OneProgram.run(folder, 1, program);
+
+    assertThat(first.output().lines())
+        .hasSize(4)
+        .allMatch(line -> Integer.parseInt(line.replaceAll("\\D", "")) < 1_000);
+    assertThat(OneProgram.run(folder, 1, program)).isEqualTo(first);
   }
 
   @Test
@@ -244,6 +270,17 @@ class ConformanceIT {
         .noneMatch(first.output()::contains);
     assertThat(OneProgram.run(folder, 1, program).output())
         .contains("generated code contains rdrand or rdseed; this run may not be reproducible");
+  }
+
+  private Path compileGo(String name) throws IOException, InterruptedException {
+    Path program = folder.resolve(name);
+    ProcessBuilder go =
+        new ProcessBuilder(
+            "go", "build", "-o", program.toString(), copy(folder, name + ".go").toString());
+    go.environment().put("CGO_ENABLED", "0");
+    go.environment().put("GOTOOLCHAIN", "local");
+    build(go);
+    return program;
   }
 
   private Path compile(String name) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ public final class Ptrace {
   public static final int PTRACE_PEEKTEXT = 1;
   public static final int PTRACE_POKETEXT = 4;
   public static final int PTRACE_CONT = 7;
+  public static final int PTRACE_SINGLESTEP = 9;
   public static final int PTRACE_GETREGS = 12;
   public static final int PTRACE_SETREGS = 13;
   public static final int PTRACE_GETFPREGS = 14;
@@ -14,6 +15,7 @@ public final class Ptrace {
   public static final int PTRACE_GETEVENTMSG = 0x4201;
   public static final int PTRACE_GETSIGINFO = 0x4202;
   public static final int PTRACE_SETSIGINFO = 0x4203;
+  public static final int PTRACE_GETREGSET = 0x4204;
   public static final int PTRACE_SEIZE = 0x4206;
   public static final int PTRACE_GETSIGMASK = 0x420a;
   public static final int PTRACE_SETSIGMASK = 0x420b;
@@ -49,12 +51,18 @@ public final class Ptrace {
   public static final int RIP = 16;
   public static final int EFLAGS = 18;
   public static final int RSP = 19;
+  public static final int FS_BASE = 21;
 
   // Size of struct user_regs_struct.
   public static final int SIZEOF_USER_REGS_STRUCT = 216;
 
   // Size of struct user_fpregs_struct.
   public static final int SIZEOF_USER_FPREGS_STRUCT = 512;
+
+  // The register set that holds the XSAVE area, and the position of that area's header.
+  public static final int NT_X86_XSTATE = 0x202;
+  public static final int XSAVE_HDR_OFFSET = 512;
+  public static final int XSAVE_HDR_SIZE = 64;
 
   // The option of prctl(2) that makes RDTSC raise SIGSEGV.
   public static final int PR_SET_TSC = 26;

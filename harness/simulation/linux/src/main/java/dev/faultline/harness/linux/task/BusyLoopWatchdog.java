@@ -1,29 +1,55 @@
 package dev.faultline.harness.linux.task;
 
-import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
 
 import dev.faultline.harness.linux.abi.SystemCall;
 import dev.faultline.harness.linux.trace.CLibrary;
+import dev.faultline.harness.linux.trace.SpinDetector;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Preempts a thread that uses too much CPU time without making a system call. It may be spinning
+ * Interrupts a thread that uses much CPU time without making a system call. It may be spinning
  * until another thread acts, which cannot happen while it runs.
  *
- * <p>The number of iterations before the preemption depends on the host. The run is only
- * reproducible if that number does not matter, so the node's log gets a warning.
+ * <p>Early interruptions only let the {@link SpinDetector} examine the thread, and do not affect
+ * the run. A thread that exhausts its budget is preempted even without a proof that it spins. How
+ * far it has got then depends on the host, so the run gets a warning.
  */
 final class BusyLoopWatchdog implements AutoCloseable {
 
-  private static final long CHECK_INTERVAL_MILLIS = 200;
+  /**
+   * The reason for a SIGSTOP.
+   *
+   * @param maxSteps for how many instructions to examine the thread, which grows with the time that
+   *     it has run
+   * @param isBudgetExhausted whether to preempt it in any case
+   */
+  record Interruption(int maxSteps, boolean isBudgetExhausted) {}
 
-  /** The check interval after the first preemption, when the budgets are shorter. */
+  /** The most instructions in one iteration of a loop that can be proven to spin. */
+  static final int MAX_STEPS = 8_000;
+
+  /**
+   * The steps of an examination for each tick that precedes it. They take about a third of that.
+   */
+  private static final int STEPS_PER_TICK = 200;
+
+  private static final long CHECK_INTERVAL_MILLIS = 50;
+
+  /**
+   * The user time before the first examination, in ticks of 10 ms. It doubles for each further one.
+   */
+  private static final long FIRST_EXAMINATION_TICKS = 2;
+
+  /** The check interval after the first preemption. */
   private static final long FAST_CHECK_INTERVAL_MILLIS = 20;
 
   /** The CPU time that a thread may use between two calls. It allows for real computation. */
@@ -38,12 +64,23 @@ final class BusyLoopWatchdog implements AutoCloseable {
   /** One uninterrupted run of a thread, with the host ids of its process and thread. */
   private record Slice(long number, int process, int thread, long budgetNanos) {}
 
+  /** The CPU time of a thread in user mode and in the kernel, in ticks. */
+  private record Ticks(long user, long system) {}
+
+  /** A SIGSTOP that its thread has not received yet. */
+  private record Sent(Interruption reason, boolean hasDelayedCall) {}
+
   private final CLibrary library = new CLibrary();
   private final Thread watcher = new Thread(this::watch, "loops of programs");
   private volatile @Nullable Slice running;
-  private volatile @Nullable Slice interrupted;
+
+  /** The signals on their way, by host thread id. Guarded by this object. */
+  private final Map<Integer, Sent> sent = new HashMap<>();
+
+  private volatile long intervalMillis = CHECK_INTERVAL_MILLIS;
   private long slices;
   private volatile boolean isClosed;
+  private volatile boolean isBeingExamined;
 
   BusyLoopWatchdog() {
     watcher.setDaemon(true);
@@ -53,14 +90,46 @@ final class BusyLoopWatchdog implements AutoCloseable {
   /** Starts watching {@code thread}, which is about to be resumed. */
   void begin(LinuxThread thread) {
     long budgetNanos =
-        thread.isSpinning()
-            ? SPINNING_BUDGET_NANOS
-            : thread.process().node().hasBusyLoops() ? REPEAT_BUDGET_NANOS : BUDGET_NANOS;
+        !thread.process().node().hasBusyLoops()
+            ? BUDGET_NANOS
+            : thread.isSpinning() ? SPINNING_BUDGET_NANOS : REPEAT_BUDGET_NANOS;
     running = new Slice(++slices, thread.process().hostPid(), thread.tracee.tid(), budgetNanos);
   }
 
   void end() {
     running = null;
+  }
+
+  /**
+   * Stops watching {@code thread}, which has entered a system call. Returns true if an interruption
+   * has arrived too late. The thread must then receive it and enter the call again, because a
+   * pending signal makes the kernel abort calls such as clone(2).
+   */
+  synchronized boolean endAtCall(LinuxThread thread) {
+    running = null;
+    Sent late = sent.isEmpty() ? null : sent.remove(thread.tracee.tid());
+    if (late == null || late.hasDelayedCall()) { // An injected call may have discarded the signal.
+      return false;
+    }
+    sent.put(thread.tracee.tid(), new Sent(new Interruption(0, false), true));
+    return true;
+  }
+
+  /**
+   * Makes later checks more frequent, since a thread that has spun once is likely to do it again.
+   */
+  void onPreemption() {
+    intervalMillis = FAST_CHECK_INTERVAL_MILLIS;
+  }
+
+  /** Runs an examination of the running thread, which must not be interrupted meanwhile. */
+  int withoutInterruption(IntSupplier examination) {
+    isBeingExamined = true;
+    try {
+      return examination.getAsInt();
+    } finally {
+      isBeingExamined = false;
+    }
   }
 
   /** Returns the CPU time of the running thread, or 0 if none is running. */
@@ -69,61 +138,78 @@ final class BusyLoopWatchdog implements AutoCloseable {
     return now == null ? 0 : cpuNanos(now);
   }
 
-  /**
-   * Returns whether this watchdog sent the SIGSTOP that stopped {@code thread}. If so, also records
-   * and logs the busy loop.
-   */
-  boolean hasInterrupted(LinuxThread thread) {
-    Slice last = interrupted;
-    if (last == null || last.thread() != thread.tracee.tid()) {
-      return false;
-    }
-    interrupted = null;
-    thread.tracee.readRegisters();
-    thread.markSpinning();
-    thread.process().node().reportBusyLoop(Long.toHexString(thread.tracee.get(RIP)));
-    return true;
+  /** Returns why {@code thread} has received a SIGSTOP, or null if this class did not send it. */
+  synchronized @Nullable Interruption takeInterruption(LinuxThread thread) {
+    Sent received = sent.remove(thread.tracee.tid());
+    return received == null ? null : received.reason();
   }
 
   private void watch() {
-    Slice before = null;
-    long usedNanos = 0;
-    long intervalMillis = CHECK_INTERVAL_MILLIS;
-    while (!isClosed) {
-      try {
+    try {
+      while (!isClosed) {
+        Slice before = running;
         Thread.sleep(intervalMillis);
-      } catch (InterruptedException _) {
-        return;
+        if (before != null && before.equals(running)) { // Most slices end before the next check.
+          watch(before);
+        }
       }
-      Slice now = running;
-      if (now == null) {
-        before = null;
+    } catch (InterruptedException _) {
+      // The watchdog has been closed.
+    }
+  }
+
+  /** Watches a long slice until it ends. */
+  private void watch(Slice slice) throws InterruptedException {
+    long startNanos = cpuNanos(slice);
+    Ticks base = ticks(slice);
+    long examinationTicks = FIRST_EXAMINATION_TICKS;
+    while (slice.equals(running)) {
+      Thread.sleep(FAST_CHECK_INTERVAL_MILLIS);
+      Ticks now = ticks(slice);
+      if (isBeingExamined) {
         continue;
       }
-      if (!now.equals(before)) {
-        before = now;
-        usedNanos = -1;
-        continue; // Most slices end before the next check.
-      }
-      long used = cpuNanos(now);
-      if (usedNanos < 0) {
-        usedNanos = used;
-      } else if (used - usedNanos >= now.budgetNanos()) {
-        interrupted = now;
-        intervalMillis = FAST_CHECK_INTERVAL_MILLIS;
-        library.call(SystemCall.TGKILL, now.process(), now.thread(), SIGSTOP);
-        before = null;
+      if (cpuNanos(slice) - startNanos >= slice.budgetNanos()) {
+        interrupt(slice, new Interruption(MAX_STEPS, true));
+      } else if (now.system() != base.system()) {
+        base = now; // A signal could cut short a long call, such as fallocate(2).
+      } else if (now.user() - base.user() >= examinationTicks) {
+        int steps = (int) Math.min(MAX_STEPS, examinationTicks * STEPS_PER_TICK);
+        interrupt(slice, new Interruption(steps, false));
+        base = now;
+        examinationTicks *= steps < MAX_STEPS ? 2 : 1;
       }
     }
   }
 
+  private synchronized void interrupt(Slice slice, Interruption reason) {
+    if (slice.equals(running)) {
+      sent.put(slice.thread(), new Sent(reason, false));
+      library.call(SystemCall.TGKILL, slice.process(), slice.thread(), SIGSTOP);
+    }
+  }
+
+  /** Reads the fields utime and stime of proc_pid_stat(5). */
+  private static Ticks ticks(Slice slice) {
+    String text = read(slice, "stat");
+    if (text.isEmpty()) {
+      return new Ticks(0, 0);
+    }
+    String[] fields = text.substring(text.lastIndexOf(')') + 2).split(" ", -1);
+    return new Ticks(Long.parseLong(fields[11]), Long.parseLong(fields[12]));
+  }
+
   private static long cpuNanos(Slice slice) {
-    Path file = Path.of("/proc", "" + slice.process(), "task", "" + slice.thread(), "schedstat");
+    String text = read(slice, "schedstat");
+    return text.isEmpty() ? 0 : Long.parseLong(text.substring(0, text.indexOf(' ')));
+  }
+
+  private static String read(Slice slice, String name) {
+    Path file = Path.of("/proc", "" + slice.process(), "task", "" + slice.thread(), name);
     try {
-      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-      return Long.parseLong(text.substring(0, text.indexOf(' ')));
+      return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (IOException _) {
-      return 0; // The thread has exited.
+      return ""; // The thread has exited.
     }
   }
 

@@ -45,9 +45,6 @@ final class HardwareRandom {
   /** The longest form: two prefixes, two opcode bytes and ModRM. */
   private static final int MAX_INSTRUCTION_BYTES = 5;
 
-  /** The words of {@code struct user_regs_struct}, in the order of the registers' encoding. */
-  private static final int[] REGISTERS = {10, 11, 12, 5, 19, 4, 13, 14, 9, 8, 7, 6, 3, 2, 1, 0};
-
   private static final long CARRY_FLAG = 1;
 
   /** The flags OF, SF, ZF, AF, PF and CF. */
@@ -213,7 +210,7 @@ final class HardwareRandom {
       return false;
     }
     int rex = at > 0 && code[at - 1] != 0x66 ? code[at - 1] : 0;
-    int register = REGISTERS[(rex & 1) << 3 | (code[at + 2] & 7)];
+    int register = Tracee.registerIndex((rex & 1) << 3 | (code[at + 2] & 7));
     long value = thread.process().node().hardwareRandom().nextLong();
     if ((rex & 8) == 0) { // Writing 32 bits clears the rest of a register, and writing 16 keeps it.
       value =

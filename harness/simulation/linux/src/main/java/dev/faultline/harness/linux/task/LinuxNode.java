@@ -45,6 +45,7 @@ public final class LinuxNode implements Owner {
   private int lastPid;
   private int lastAddressSpace;
   private boolean hasBusyLoops;
+  private boolean hasReportedBusyLoop;
   private boolean isPaused;
   private boolean isTerminating;
 
@@ -245,16 +246,23 @@ public final class LinuxNode implements Owner {
     }
   }
 
-  /** Returns whether {@link BusyLoopWatchdog} has preempted a thread of this node. */
+  /** Returns whether this node has a busy loop that only the {@link BusyLoopWatchdog} can end. */
   boolean hasBusyLoops() {
     return hasBusyLoops;
   }
 
-  /** Records a busy loop at a hexadecimal instruction address. Only the first is logged. */
-  void reportBusyLoop(String address) {
-    if (!hasBusyLoops) {
-      hasBusyLoops = true;
-      reportNondeterminism("preempted a thread that was busy-waiting at address 0x" + address);
+  /**
+   * Records that a thread was preempted at {@code address} without a proof that it spins. Only the
+   * first time is logged.
+   *
+   * @param isRecognized whether the loop will be found again without waiting for its budget
+   */
+  void reportBusyLoop(long address, boolean isRecognized) {
+    hasBusyLoops |= !isRecognized;
+    if (!hasReportedBusyLoop) {
+      hasReportedBusyLoop = true;
+      reportNondeterminism(
+          "preempted a thread that was busy-waiting at address 0x" + Long.toHexString(address));
     }
   }
 

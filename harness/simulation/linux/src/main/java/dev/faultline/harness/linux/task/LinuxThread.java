@@ -252,7 +252,12 @@ public final class LinuxThread implements Call {
 
   /** Returns how long the thread must sleep after its call has returned {@code result}, or 0. */
   long pollingDelay(long result) {
-    return syscall == null ? 0 : polling.delayAfter(syscall, result, hasBlocked);
+    boolean wasDelayed = polling.isDelaying();
+    long delayNanos = syscall == null ? 0 : polling.delayAfter(syscall, result, hasBlocked);
+    if (delayNanos > 0 && !wasDelayed) { // A goroutine that polls has to be preempted.
+      process.threads().forEach(LinuxThread::cutBackoffShort);
+    }
+    return delayNanos;
   }
 
   /** Marks the call as blocked. Returns true unless it was blocked already. */
@@ -312,7 +317,7 @@ public final class LinuxThread implements Call {
 
   /** Rewinds the instruction pointer, so that the thread repeats the call when it resumes. */
   void restartCall() {
-    tracee.set(RAX, Objects.requireNonNull(syscall).number());
+    tracee.set(RAX, syscall == null ? callNumber() : syscall.number());
     tracee.set(RIP, tracee.get(RIP) - Tracee.SYSCALL_BYTES);
     tracee.set(ORIG_RAX, -1);
     tracee.writeRegisters();
@@ -451,11 +456,13 @@ public final class LinuxThread implements Call {
   }
 
   /**
-   * Returns whether this thread is spinning or blocked and sysmon has yet to react. Sysmon notices
-   * a blocked call at its second check. Each invocation counts as a check.
+   * Returns whether this thread is spinning, polling or blocked and sysmon has yet to react. Sysmon
+   * notices a blocked call at its second check. Each invocation counts as a check.
    */
   private boolean needsSysmon() {
-    return isSpinning || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
+    return isSpinning
+        || polling.isDelaying()
+        || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
   }
 
   /** Ends an extended sleep within a millisecond, because a sibling has blocked or is spinning. */

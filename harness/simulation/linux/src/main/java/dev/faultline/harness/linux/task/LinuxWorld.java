@@ -323,6 +323,7 @@ public final class LinuxWorld implements AutoCloseable {
   @Override
   public void close() throws IOException {
     isClosed = true;
+
     watchdog.close();
     tracer.close();
     page.close();

@@ -68,7 +68,7 @@ final class PollingBackoff {
    */
   private static final int RDTSCS_PER_POLL = 16;
 
-  /** The longest sleep of a preempted thread. It is about the CPU time that the thread has used. */
+  /** The longest sleep of a preempted thread. */
   private static final long MAX_SPIN_DELAY_NANOS = Duration.ofMillis(64).toNanos();
 
   /**
@@ -120,6 +120,11 @@ final class PollingBackoff {
       spinDelayNanos = Math.clamp(2 * spinDelayNanos, PREEMPTION_NANOS, MAX_SPIN_DELAY_NANOS);
     }
     return spinDelayNanos;
+  }
+
+  /** Returns whether the thread has polled for so long that it is being delayed. */
+  boolean isDelaying() {
+    return delayNanos > 0;
   }
 
   private long countPoll() {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.task;
 
+import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Signal.SIGKILL;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
@@ -7,9 +8,11 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import dev.faultline.harness.linux.abi.SystemCall;
+import dev.faultline.harness.linux.task.BusyLoopWatchdog.Interruption;
 import dev.faultline.harness.linux.trace.BadAddressException;
 import dev.faultline.harness.linux.trace.CLibrary;
 import dev.faultline.harness.linux.trace.SharedPage;
+import dev.faultline.harness.linux.trace.SpinDetector;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.linux.trace.Tracee;
 import java.io.IOException;
@@ -27,11 +30,13 @@ import java.util.List;
 public final class ProcessLifecycle {
 
   private final LinuxWorld world;
+
   private final CLibrary library = new CLibrary();
   private final ProgramLauncher launcher = new ProgramLauncher(library);
   private final Signals signals;
   private final ExecSetup execSetup;
   private final HardwareRandom hardwareRandom = new HardwareRandom();
+  private final SpinDetector spins = new SpinDetector();
   private final SharedPage page;
 
   ProcessLifecycle(LinuxWorld world, SharedPage page) {
@@ -97,11 +102,9 @@ public final class ProcessLifecycle {
     world.events().finishDeferred(thread);
     int signal = 0;
     while (true) {
-      int stop =
-          thread.takeDeferredExec()
-              ? exec(thread)
-              : thread.tracee.resume(Tracee.Until.SECCOMP, signal);
+      int stop = thread.takeDeferredExec() ? exec(thread) : resume(thread, signal);
       signal = 0;
+
       if (world.absorbsStop(thread, stop)) {
         continue;
       }
@@ -125,6 +128,10 @@ public final class ProcessLifecycle {
           }
           continue;
         }
+      }
+      if (stop == Tracee.SECCOMP_STOP && world.watchdog().endAtCall(thread)) {
+        thread.restartCall();
+        continue;
       }
       if (HardwareRandom.emulate(thread, stop)) {
         continue;
@@ -152,7 +159,9 @@ public final class ProcessLifecycle {
             terminate(thread.process(), SIGKILL);
             return false;
           }
-          if (stop == SIGSTOP && world.watchdog().hasInterrupted(thread)) {
+          if (stop == SpinDetector.SPINNING) {
+            thread.markSpinning();
+            world.watchdog().onPreemption();
             world.scheduler().pass(PollingBackoff.PREEMPTION_NANOS);
             world.makeReadyAfter(thread.polling().delayAfterPreemption(), thread);
             return false;
@@ -173,6 +182,42 @@ public final class ProcessLifecycle {
         }
       }
     }
+  }
+
+  /**
+   * Resumes a thread, and returns its next stop. Returns {@link SpinDetector#SPINNING} if it has to
+   * be preempted instead.
+   */
+  private int resume(LinuxThread thread, int signal) {
+    Tracee tracee = thread.tracee;
+    LinuxNode node = thread.process().node();
+    int stop =
+        thread.isSpinning() && !node.hasBusyLoops() && signal == 0
+            ? examine(tracee, new Interruption(BusyLoopWatchdog.MAX_STEPS, false))
+            : SpinDetector.UNPROVEN;
+    while (true) {
+      if (stop == SpinDetector.UNPROVEN) {
+        stop = tracee.resume(Tracee.Until.SECCOMP, signal);
+        signal = 0;
+      }
+      if (stop == SpinDetector.BUSY) {
+        tracee.readRegisters();
+        node.reportBusyLoop(tracee.get(RIP), spins.recognizes(tracee.get(RIP)));
+        return SpinDetector.SPINNING;
+      }
+      Interruption reason = stop == SIGSTOP ? world.watchdog().takeInterruption(thread) : null;
+      if (reason == null) {
+        return stop;
+      }
+      stop = examine(tracee, reason);
+    }
+  }
+
+  private int examine(Tracee tracee, Interruption reason) {
+    return world
+        .watchdog()
+        .withoutInterruption(
+            () -> spins.examine(tracee, reason.maxSteps(), reason.isBudgetExhausted()));
   }
 
   /** Runs an execve(2), which releases the process's robust futexes, and returns the next stop. */

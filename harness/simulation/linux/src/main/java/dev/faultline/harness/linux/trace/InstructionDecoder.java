@@ -32,9 +32,14 @@ final class InstructionDecoder {
       """
           .replaceAll("\\s", "");
 
-  private static final int MAX_BYTES = 15;
+  static final int MAX_BYTES = 15;
 
+  static final int EVEX = 0x62;
+  private static final int VEX2 = 0xc5;
+  private static final int VEX3 = 0xc4;
   private static final int OPERAND_SIZE = 0x66;
+  private static final int ADDRESS_SIZE = 0x67;
+  private static final int GS_PREFIX = 0x65;
   private static final int REX_W = 0x08;
 
   private InstructionDecoder() {}
@@ -61,12 +66,75 @@ final class InstructionDecoder {
         at++;
       }
     } else if (form == 'V') { // C5 has one more byte, C4 two, and 62 three.
-      int map = opcode == 0xc5 ? 1 : get(code, at) & (opcode == 0xc4 ? 0x1f : 0x07);
-      at += opcode == 0xc5 ? 1 : opcode == 0xc4 ? 2 : 3;
+      int map = opcode == VEX2 ? 1 : get(code, at) & (opcode == VEX3 ? 0x1f : 0x07);
+      at += opcode == VEX2 ? 1 : opcode == VEX3 ? 2 : 3;
       form = vectorForm(map, get(code, at++));
     }
     int rest = operandLength(code, at, form, opcode, operandBytes);
     return rest < 0 || at + rest > Math.min(code.length, start + MAX_BYTES) ? 0 : at + rest - start;
+  }
+
+  /** Returns the number of prefixes of the valid instruction at the start of {@code code}. */
+  static int opcodeIndex(byte[] code) {
+    int at = 0;
+    while ("pr".indexOf(ONE_BYTE.charAt(get(code, at))) >= 0) {
+      at++;
+    }
+    return at;
+  }
+
+  /** Returns the index of the ModRM byte of a valid instruction, or 0 if it has none. */
+  static int modRmIndex(byte[] code) {
+    int at = opcodeIndex(code);
+    int opcode = get(code, at++);
+    char form = ONE_BYTE.charAt(opcode);
+    if (form == 'V') {
+      at += opcode == VEX2 ? 1 : opcode == VEX3 ? 2 : 3;
+      return length(code, 0) > at + 1 ? at + 1 : 0;
+    }
+    if (form == '2') {
+      form = TWO_BYTES.charAt(get(code, at++));
+    }
+    return form == '8' || form == 'A' ? at + 1 : "mBZf".indexOf(form) >= 0 ? at : 0;
+  }
+
+  /**
+   * Returns whether a valid instruction can change only registers, one word below the stack
+   * pointer, and 64 bytes at a 64-bit ModRM address that is not relative to GS.
+   */
+  static boolean writesOnlyOperandAndStack(byte[] code) {
+    int at = opcodeIndex(code);
+    int modRm = modRmIndex(code);
+    for (int i = 0; i < at; i++) {
+      if (get(code, i) == GS_PREFIX || (get(code, i) == ADDRESS_SIZE && modRm > 0)) {
+        return false;
+      }
+    }
+    return switch (get(code, at)) {
+      case VEX2, VEX3 -> modRm == 0 || get(code, modRm - 1) != 0xf7; // VMASKMOVDQU
+      case EVEX -> // Scatters, and the extended registers of APX
+          (get(code, at + 4) & 0xfc) != 0xa0 && (get(code, at + 1) & 8) == 0;
+      case 0xd9, 0xdd -> get(code, modRm) >= 0xc0 || (get(code, modRm) & 0x38) != 0x30; // FSAVE
+      case 0xa2, 0xa3, 0xa4, 0xa5, 0xaa, 0xab -> false; // MOV to an offset, MOVS, STOS
+      case 0x9c, 0x9d, 0xcc, 0xcd -> false; // PUSHF, POPF, INT
+      case 0x0f ->
+          switch (get(code, at + 1)) {
+            case 0x01, 0x05, 0xf7 -> false; // The system group, SYSCALL, MASKMOVQ
+            case 0xc7 -> (get(code, modRm) & 0x38) == 0x08; // Only CMPXCHG16B
+            case 0xab, 0xb3, 0xbb, 0xae -> get(code, modRm) >= 0xc0; // BTS, BTR, BTC, XSAVE
+            default -> true;
+          };
+      default -> true;
+    };
+  }
+
+  /** Returns the bits X and B that extend the registers of an address, as a REX prefix has them. */
+  static int addressExtensions(byte[] code) {
+    int at = opcodeIndex(code);
+    if (get(code, at) == VEX3 || get(code, at) == EVEX) {
+      return ~get(code, at + 1) >> 5 & 3;
+    }
+    return at > 0 && ONE_BYTE.charAt(get(code, at - 1)) == 'r' ? get(code, at - 1) & 3 : 0;
   }
 
   private static char vectorForm(int map, int opcode) {

@@ -1,5 +1,6 @@
 package dev.faultline.harness.linux.trace;
 
+import static dev.faultline.harness.linux.abi.Ptrace.NT_X86_XSTATE;
 import static dev.faultline.harness.linux.abi.Ptrace.ORIG_RAX;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_CONT;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_CLONE;
@@ -11,6 +12,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_EVENT_VFORK;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETEVENTMSG;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETFPREGS;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETREGS;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETREGSET;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETSIGINFO;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_GETSIGMASK;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_O_EXITKILL;
@@ -27,6 +29,7 @@ import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SEIZE;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SETREGS;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SETSIGINFO;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SETSIGMASK;
+import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SINGLESTEP;
 import static dev.faultline.harness.linux.abi.Ptrace.PTRACE_SYSCALL;
 import static dev.faultline.harness.linux.abi.Ptrace.R10;
 import static dev.faultline.harness.linux.abi.Ptrace.R8;
@@ -38,6 +41,8 @@ import static dev.faultline.harness.linux.abi.Ptrace.RIP;
 import static dev.faultline.harness.linux.abi.Ptrace.RSI;
 import static dev.faultline.harness.linux.abi.Ptrace.SIZEOF_USER_FPREGS_STRUCT;
 import static dev.faultline.harness.linux.abi.Ptrace.SIZEOF_USER_REGS_STRUCT;
+import static dev.faultline.harness.linux.abi.Ptrace.XSAVE_HDR_OFFSET;
+import static dev.faultline.harness.linux.abi.Ptrace.XSAVE_HDR_SIZE;
 import static dev.faultline.harness.linux.abi.Signal.SIGRTMAX;
 import static dev.faultline.harness.linux.abi.Signal.SIGSTOP;
 import static dev.faultline.harness.linux.abi.Signal.SIGTRAP;
@@ -67,12 +72,17 @@ public final class Tracee {
   /** The registers that hold the six arguments of a system call. See syscall(2). */
   private static final int[] ARGUMENTS = {RDI, RSI, RDX, R10, R8, R9};
 
+  /** The words of {@code struct user_regs_struct}, in the order of the registers' encoding. */
+  private static final int[] ENCODED = {10, 11, 12, 5, 19, 4, 13, 14, 9, 8, 7, 6, 3, 2, 1, 0};
+
   /** How far a resumed thread runs. */
   public enum Until {
     /** To the next seccomp stop, signal or ptrace event. */
     SECCOMP(PTRACE_CONT),
     /** Also to the next entry to or exit from a system call. */
-    SYSCALL(PTRACE_SYSCALL);
+    SYSCALL(PTRACE_SYSCALL),
+    /** For one instruction, after which it stops with SIGTRAP. */
+    STEP(PTRACE_SINGLESTEP);
 
     private final int request;
 
@@ -102,6 +112,8 @@ public final class Tracee {
           | PTRACE_O_EXITKILL;
 
   public static final int SYSCALL_BYTES = 2;
+
+  private static final int MAX_XSAVE_BYTES = 1 << 14;
 
   private final CLibrary library;
   private int tid;
@@ -246,6 +258,14 @@ public final class Tracee {
 
   // Registers.
 
+  /**
+   * Returns the index, for {@link #get}, of the register that instructions encode as {@code
+   * number}.
+   */
+  public static int registerIndex(int number) {
+    return ENCODED[number];
+  }
+
   public void readRegisters() {
     ptraceOrThrow(PTRACE_GETREGS, kernelRegisters.address());
     MemorySegment.copy(kernelRegisters, JAVA_LONG, 0, registers, 0, REGISTERS);
@@ -259,6 +279,21 @@ public final class Tracee {
             .asSlice(0, SIZEOF_USER_FPREGS_STRUCT)
             .fill((byte) 0);
     ptrace(PTRACE_GETFPREGS, buffer.address());
+    return buffer.toArray(JAVA_BYTE);
+  }
+
+  /** Returns the x87, SSE and AVX registers as an XSAVE area, with its header zeroed. */
+  byte[] extendedRegisters() {
+    MemorySegment buffer =
+        library.buffer(MAX_XSAVE_BYTES).asSlice(0, MAX_XSAVE_BYTES).fill((byte) 0);
+    kernelVectors.set(JAVA_LONG, 0, buffer.address());
+    kernelVectors.set(JAVA_LONG, Long.BYTES, MAX_XSAVE_BYTES);
+    if (library.call(
+            SystemCall.PTRACE, PTRACE_GETREGSET, tid, NT_X86_XSTATE, kernelVectors.address(), 0, 0)
+        < 0) {
+      return floatingPointRegisters(); // The processor has no XSAVE, and so no AVX.
+    }
+    buffer.asSlice(XSAVE_HDR_OFFSET, XSAVE_HDR_SIZE).fill((byte) 0);
     return buffer.toArray(JAVA_BYTE);
   }
 
@@ -342,7 +377,7 @@ public final class Tracee {
     } while (stop != SYSCALL_STOP); // A seccomp stop may come first.
   }
 
-  private void setSignalMask(long signals) {
+  void setSignalMask(long signals) {
     result.set(JAVA_LONG, 0, signals);
     library.call(SystemCall.PTRACE, PTRACE_SETSIGMASK, tid, Long.BYTES, result.address(), 0, 0);
   }
