@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A lost reply or a failed call ends the step at once, and a slow call when its delay is over.
  * After a crash, the caller stays down for the rest of the duration.
  */
-final class CallFaultRun implements Step {
+final class CallFaultRun extends Step {
 
   private enum State {
     WAITING,
@@ -38,39 +38,23 @@ final class CallFaultRun implements Step {
     ENDED
   }
 
-  private final FaultStep step;
   private final CallFault call;
-  private final PlanRunner runner;
   private final TargetLookup targets;
   private State state = State.WAITING;
-  private FaultRecord record;
   private boolean overtime;
   private CallInjector.@Nullable Trap trap;
-  private Scheduler.@Nullable Timer stop;
 
   /** The kill of the caller, once a crash has hit. */
   private @Nullable ActiveFault kill;
 
   CallFaultRun(FaultStep step, CallFault call, PlanRunner runner) {
-    this.step = step;
+    super(step, runner);
     this.call = call;
-    this.runner = runner;
     this.targets = new TargetLookup(step, runner, (fault, unused) -> arm(fault), this::skip);
-    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
   }
 
   @Override
-  public FaultRecord record() {
-    return record;
-  }
-
-  @Override
-  public boolean ended() {
-    return state == State.ENDED;
-  }
-
-  @Override
-  public void strike() {
+  void strike() {
     if (state == State.WAITING) {
       state = State.LOOKING_UP;
       targets.find();
@@ -87,21 +71,14 @@ final class CallFaultRun implements Step {
             .calls()
             .orElseThrow()
             .arm(call, fault.links().keySet(), () -> runner.loop.post(this::onHit));
-    stopAfter(step.duration(), this::timeIsUp);
+    setTimer(step.duration(), this::timeIsUp);
     runner.observed(new Trigger.FaultStarted(step.id()));
-  }
-
-  private void stopAfter(Duration delay, Runnable task) {
-    if (stop != null) {
-      stop.cancel();
-    }
-    stop = runner.loop.after(delay.toNanos(), task);
   }
 
   private void timeIsUp() {
     if (state == State.ARMED && !overtime && !runner.seen.contains(step.fault().kind())) {
       overtime = true;
-      stopAfter(step.duration(), this::timeIsUp);
+      setTimer(step.duration(), this::timeIsUp);
     } else {
       remove();
     }
@@ -117,7 +94,7 @@ final class CallFaultRun implements Step {
       killCaller(hit);
     } else {
       confirm(hit);
-      stopAfter(call.delay(), this::remove);
+      setTimer(call.delay(), this::remove);
     }
   }
 
@@ -129,8 +106,7 @@ final class CallFaultRun implements Step {
     runner.reconciler.add(
         kill,
         settled -> {
-          settled.errors().forEach(this::trouble);
-          settled.defects().forEach(runner.log::injectionFailed);
+          reportInjectionErrors(settled);
           if (settled.errors().isEmpty()) {
             confirm(hit);
           } else {
@@ -182,72 +158,38 @@ final class CallFaultRun implements Step {
     runner.log.removing(step.id());
     ActiveFault killed = kill;
     if (killed == null) {
-      stopped();
-      healed(List.of());
+      reportStopped();
+      endAfterHealCheck(List.of());
       return;
     }
     runner.reconciler.remove(
         killed,
         settled -> {
-          settled.defects().forEach(runner.log::removalFailed);
-          settled.errors().forEach(this::trouble);
-          stopped();
+          reportRemovalErrors(settled);
+          reportStopped();
           new HealCheck(
                   runner,
                   List.of(),
                   killed.targets(),
                   List.of(),
                   PlanRunner.HEALED_WITHIN,
-                  this::healed)
+                  this::endAfterHealCheck)
               .look();
         });
   }
 
-  private void stopped() {
-    runner.log.stopped(record);
-    runner.observed(new Trigger.FaultStopped(step.id()));
-  }
-
-  private void healed(List<String> missing) {
-    missing.forEach(what -> trouble("after the fault " + what));
-    if (missing.isEmpty()) {
-      runner.log.healed(step.id());
-    }
-    end();
-  }
-
   @Override
-  public void abort() {
+  void abort() {
     switch (state) {
-      case WAITING -> {
-        record = record.with(Effect.SKIPPED, "the main phase ended before it began");
-        end();
-      }
-      case LOOKING_UP -> {
-        targets.cancel();
-        skip(List.of(), "the main phase ended while its targets were looked up");
-      }
+      case WAITING -> abortBeforeStart();
+      case LOOKING_UP -> abortLookup(targets);
       case ARMED, HIT -> remove();
       case HEALING, ENDED -> {}
     }
   }
 
-  private void skip(List<String> nodes, String why) {
-    record = new FaultRecord(step.id(), step.fault(), nodes, Effect.SKIPPED, why);
-    runner.log.started(record);
-    stopped();
-    end();
-  }
-
-  private void end() {
-    if (stop != null) {
-      stop.cancel();
-    }
+  @Override
+  void onEnd() {
     state = State.ENDED;
-    runner.finishIfAllEnded();
-  }
-
-  private void trouble(String what) {
-    runner.log.trouble(step.id() + ": " + what);
   }
 }

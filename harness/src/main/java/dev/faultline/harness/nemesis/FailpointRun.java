@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node whose disk has returned an error is restarted at the end, even if it has not exited.
  * Many programs rightly refuse writes from then on, and leave the restart to an operator.
  */
-final class FailpointRun implements Step {
+final class FailpointRun extends Step {
 
   private enum State {
     WAITING,
@@ -30,34 +30,19 @@ final class FailpointRun implements Step {
     ENDED
   }
 
-  private final FaultStep step;
   private final Failpoint failpoint;
-  private final PlanRunner runner;
   private State state = State.WAITING;
-  private FaultRecord record;
 
   /** The fault that keeps the node down, or null if the node needs no restart. */
   private @Nullable ActiveFault kill;
 
   FailpointRun(FaultStep step, Failpoint failpoint, PlanRunner runner) {
-    this.step = step;
+    super(step, runner);
     this.failpoint = failpoint;
-    this.runner = runner;
-    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
   }
 
   @Override
-  public FaultRecord record() {
-    return record;
-  }
-
-  @Override
-  public boolean ended() {
-    return state == State.ENDED;
-  }
-
-  @Override
-  public void strike() {
+  void strike() {
     if (state == State.WAITING) {
       state = State.ARMED;
       List<String> targets = step.fault().resolve(step.id(), runner.roles, null).targets();
@@ -105,21 +90,15 @@ final class FailpointRun implements Step {
   }
 
   private void healed(Settled settled) {
-    reportErrors(settled);
-    settled.defects().forEach(runner.log::removalFailed);
-    runner.log.stopped(record);
-    runner.log.healed(step.id());
-    runner.observed(new Trigger.FaultStopped(step.id()));
+    reportRemovalErrors(settled);
+    reportStoppedAndHealed();
     end();
   }
 
   @Override
-  public void abort() {
+  void abort() {
     switch (state) {
-      case WAITING -> {
-        record = record.with(Effect.SKIPPED, "the main phase ended before it began");
-        end();
-      }
+      case WAITING -> abortBeforeStart();
       case ARMED -> {
         runner.cluster.disarm(step.id());
         record =
@@ -134,12 +113,12 @@ final class FailpointRun implements Step {
     }
   }
 
-  private void end() {
+  @Override
+  void onEnd() {
     state = State.ENDED;
-    runner.finishIfAllEnded();
   }
 
   private void reportErrors(Settled settled) {
-    settled.errors().forEach(error -> runner.log.trouble(step.id() + ": " + error));
+    settled.errors().forEach(this::reportProblem);
   }
 }

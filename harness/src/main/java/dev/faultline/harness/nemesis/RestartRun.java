@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The change itself proves the step's effect, so no probes are needed.
  */
-final class RestartRun implements Step {
+final class RestartRun extends Step {
   /** How long a node may take to shut down before it is killed. */
   private static final Duration SHUTDOWN_WITHIN = Duration.ofSeconds(5);
 
@@ -36,8 +36,6 @@ final class RestartRun implements Step {
     ENDED
   }
 
-  private final FaultStep step;
-  private final PlanRunner runner;
   private final Restarts restarts;
   private final String node;
   private final ActiveFault fault;
@@ -47,26 +45,13 @@ final class RestartRun implements Step {
 
   private State state = State.WAITING;
   private boolean aborted;
-  private FaultRecord record;
 
   RestartRun(FaultStep step, PlanRunner runner, @Nullable FileCorruption corruption) {
-    this.step = step;
-    this.runner = runner;
+    super(step, runner);
     this.restarts = runner.restarts;
     this.fault = step.fault().resolve(step.id(), runner.roles, null);
     this.node = fault.targets().getFirst();
     this.corruption = corruption;
-    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
-  }
-
-  @Override
-  public FaultRecord record() {
-    return record;
-  }
-
-  @Override
-  public boolean ended() {
-    return state == State.ENDED;
   }
 
   String node() {
@@ -82,7 +67,7 @@ final class RestartRun implements Step {
   }
 
   @Override
-  public void strike() {
+  void strike() {
     if (state != State.WAITING) {
       return;
     }
@@ -103,9 +88,9 @@ final class RestartRun implements Step {
               isUpgrade() ? restarts.obstacle(node, isForward()) : Optional.empty();
           if (condition == NodeCondition.EXITED && !restarts.hasRefusedRollback(node)) {
             runner.exited(node);
-            skip(node + " has exited");
+            skip(fault.targets(), node + " has exited");
           } else if (obstacle.isPresent()) {
-            skip(obstacle.get());
+            skip(fault.targets(), obstacle.get());
           } else {
             stop(isUpgrade() && condition == NodeCondition.RUNNING);
           }
@@ -157,8 +142,7 @@ final class RestartRun implements Step {
     runner.reconciler.add(
         fault,
         settled -> {
-          settled.errors().forEach(this::trouble);
-          settled.defects().forEach(runner.log::injectionFailed);
+          reportInjectionErrors(settled);
           if (state == State.STOPPING && settled.errors().isEmpty()) {
             change();
           } else if (state == State.STOPPING) {
@@ -224,11 +208,8 @@ final class RestartRun implements Step {
     runner.reconciler.remove(
         fault,
         settled -> {
-          settled.errors().forEach(this::trouble);
-          settled.defects().forEach(runner.log::removalFailed);
-          runner.log.stopped(record);
-          runner.log.healed(step.id());
-          runner.observed(new Trigger.FaultStopped(step.id()));
+          reportRemovalErrors(settled);
+          reportStoppedAndHealed();
           if (isUpgrade()) {
             restarts.awaitReady(node, this::end);
           } else {
@@ -238,13 +219,10 @@ final class RestartRun implements Step {
   }
 
   @Override
-  public void abort() {
+  void abort() {
     aborted = true;
     switch (state) {
-      case WAITING, QUEUED -> {
-        record = record.with(Effect.SKIPPED, "the main phase ended before it began");
-        end();
-      }
+      case WAITING, QUEUED -> abortBeforeStart();
       case STOPPING -> {
         note(Effect.SKIPPED, "cut short by the end of the main phase");
         // A node that is shutting down still looks healthy, and would not be restarted.
@@ -256,26 +234,9 @@ final class RestartRun implements Step {
     }
   }
 
-  private void skip(String why) {
-    record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.SKIPPED, why);
-    runner.log.started(record);
-    runner.log.stopped(record);
-    runner.observed(new Trigger.FaultStopped(step.id()));
-    end();
-  }
-
-  private void end() {
+  @Override
+  void onEnd() {
     state = State.ENDED;
     restarts.ended(this);
-    runner.finishIfAllEnded();
-  }
-
-  private void note(Effect effect, String what) {
-    boolean hasBoth = !record.detail().isEmpty() && !what.isEmpty();
-    record = record.with(effect, record.detail() + (hasBoth ? "; " : "") + what);
-  }
-
-  private void trouble(String what) {
-    runner.log.trouble(step.id() + ": " + what);
   }
 }

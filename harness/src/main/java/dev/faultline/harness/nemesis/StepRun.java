@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * kind is extended likewise if other faults masked it, because a run in which a planned kind was
  * never observed proves nothing.
  */
-final class StepRun implements Step {
+final class StepRun extends Step {
 
   private enum State {
     WAITING,
@@ -42,36 +42,20 @@ final class StepRun implements Step {
     ENDED
   }
 
-  private final FaultStep step;
-  private final PlanRunner runner;
   private final TargetLookup targets;
   private State state = State.WAITING;
   private boolean overtime;
-  private FaultRecord record;
   private @Nullable ActiveFault active;
   private @Nullable Evidence evidence;
-  private Scheduler.@Nullable Timer stop;
   private @Nullable ConditionWait wait;
 
   StepRun(FaultStep step, PlanRunner runner) {
-    this.step = step;
-    this.runner = runner;
+    super(step, runner);
     this.targets = new TargetLookup(step, runner, this::putInPlace, this::skip);
-    this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
   }
 
   @Override
-  public FaultRecord record() {
-    return record;
-  }
-
-  @Override
-  public boolean ended() {
-    return state == State.ENDED;
-  }
-
-  @Override
-  public void strike() {
+  void strike() {
     if (state != State.WAITING) {
       return;
     }
@@ -90,12 +74,11 @@ final class StepRun implements Step {
     }
     runner.log.started(record);
     fault.targets().forEach(runner.found::remove);
-    stop = runner.loop.after(step.duration().toNanos(), this::timeIsUp);
+    setTimer(step.duration(), this::timeIsUp);
     runner.reconciler.add(
         fault,
         settled -> {
-          settled.errors().forEach(this::trouble); // Report even failures that arrive late.
-          settled.defects().forEach(runner.log::injectionFailed);
+          reportInjectionErrors(settled); // Report even failures that arrive late.
           if (state != State.ACTIVE) {
             return;
           }
@@ -146,9 +129,7 @@ final class StepRun implements Step {
   private void performed(Effect effect, String outcome) {
     if (state == State.PERFORMING) {
       conclude(effect, outcome);
-      runner.log.stopped(record);
-      runner.log.healed(step.id());
-      runner.observed(new Trigger.FaultStopped(step.id()));
+      reportStoppedAndHealed();
       end();
     }
   }
@@ -162,7 +143,7 @@ final class StepRun implements Step {
             runner,
             () -> {
               if (state == State.ACTIVE && !overtime) {
-                Objects.requireNonNull(stop).cancel();
+                cancelTimer();
                 timeIsUp();
               }
             });
@@ -196,7 +177,7 @@ final class StepRun implements Step {
   private void timeIsUp() {
     if (state == State.ACTIVE && mustStillBeSeen(evidence)) {
       overtime = true;
-      stop = runner.loop.after(step.duration().toNanos(), () -> takeAway(""));
+      setTimer(step.duration(), () -> takeAway(""));
     } else {
       takeAway("");
     }
@@ -252,13 +233,12 @@ final class StepRun implements Step {
     if (state != State.HEALING) {
       return;
     }
-    errors.forEach(this::trouble);
+    errors.forEach(this::reportProblem);
     if (record.effect() != Effect.EFFECTIVE && wasFoundAsMeant(fault)) {
       record = record.with(Effect.EFFECTIVE, "seen when its nodes were brought back");
       runner.seen.add(step.fault().kind());
     }
-    runner.log.stopped(record);
-    runner.observed(new Trigger.FaultStopped(step.id()));
+    reportStopped();
     new HealCheck(
             runner,
             fault.observedLinks(runner.cluster.nodes()),
@@ -285,48 +265,26 @@ final class StepRun implements Step {
     return fault.halted().isEmpty() ? fault.withDiskFaults() : fault.halted();
   }
 
-  private void checked(List<String> missing) {
-    if (state != State.HEALING) {
-      return;
+  private void checked(List<String> problems) {
+    if (state == State.HEALING) {
+      endAfterHealCheck(problems);
     }
-    missing.forEach(what -> trouble("after the fault " + what));
-    if (missing.isEmpty()) {
-      runner.log.healed(step.id());
-    }
-    end();
   }
 
   @Override
-  public void abort() {
+  void abort() {
     switch (state) {
-      case WAITING -> {
-        record = record.with(Effect.SKIPPED, "the main phase ended before it began");
-        end();
-      }
-      case LOOKING_UP -> {
-        targets.cancel();
-        skip(List.of(), "the main phase ended while its targets were looked up");
-      }
+      case WAITING -> abortBeforeStart();
+      case LOOKING_UP -> abortLookup(targets);
       case ACTIVE -> takeAway("cut short by the end of the main phase");
       case PERFORMING -> performed(Effect.EFFECTIVE, "the main phase ended before it finished");
       case HEALING, ENDED -> {}
     }
   }
 
-  private void skip(List<String> targets, String why) {
-    record = new FaultRecord(step.id(), step.fault(), targets, Effect.SKIPPED, why);
-    runner.log.started(record);
-    runner.log.stopped(record);
-    runner.observed(new Trigger.FaultStopped(step.id()));
-    end();
-  }
-
-  private void end() {
-    if (stop != null) {
-      stop.cancel();
-    }
+  @Override
+  void onEnd() {
     state = State.ENDED;
-    runner.finishIfAllEnded();
   }
 
   private void conclude(Effect effect, String detail) {
@@ -334,17 +292,5 @@ final class StepRun implements Step {
       runner.seen.add(step.fault().kind());
     }
     note(effect, detail);
-  }
-
-  private void note(Effect effect, String what) {
-    String detail =
-        Stream.of(record.detail(), what)
-            .filter(text -> !text.isEmpty())
-            .collect(Collectors.joining("; "));
-    record = record.with(effect, detail);
-  }
-
-  private void trouble(String what) {
-    runner.log.trouble(step.id() + ": " + what);
   }
 }
