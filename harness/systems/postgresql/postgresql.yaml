@@ -2,6 +2,7 @@ name: postgresql
 description: one PostgreSQL server; needs Debian's package postgresql, or another with its programs
 program: ./node.sh
 arguments: ["{data}", "{client.port}"]
+simulated-init: [./node.sh, "{data}"]  # so that a hunt runs initdb only once
 peers: direct
 run: {nodes: 1, concurrency: 12, workload: append, faults: [kill, pause], consistency-model: serializable}
 

@@ -185,6 +185,47 @@ class RolesIT {
         .containsIgnoringWhitespaces("system.yaml:5:9: the setup step for n1 " + message);
   }
 
+  private Ran runWithInit(String command) throws IOException {
+    String system =
+        """
+        name: pair
+        roles:
+          db:
+            program: [sh, -c, "cat table settings; exec sleep 1000"]
+            simulated-init: [sh, -c, "%s"]
+            files: {settings: from the system file}
+            environment: {ROWS: three rows}
+          store: {system: etcd, count: 1}
+        clients: store
+        run: {rate: 10, duration: 1s, election: 500ms}
+        """;
+    return run(system.formatted(command), "{\"version\": 1, \"steps\": []}", "simulated", "runs");
+  }
+
+  @Test
+  void everySimulatedRunStartsWithTheInitialData() throws IOException {
+    assumeTrue(EtcdSystem.PROGRAM.onPath().isPresent());
+    for (int run = 0; run < 2; run++) {
+      Ran ran = runWithInit("echo $ROWS >> {data}/table; echo default > settings");
+
+      assertThat(ran.status()).as(ran.out() + ran.err()).isZero();
+      assertThat(directory.resolve("runs/latest/logs/db1/node.log"))
+          .content()
+          .startsWith("three rows\nfrom the system file");
+    }
+  }
+
+  @Test
+  void aFailedInitializationIsAnErrorOfTheTest() throws IOException {
+    assumeTrue(EtcdSystem.PROGRAM.onPath().isPresent());
+
+    Ran ran = runWithInit("echo no space; exit 3");
+
+    assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(ExitCode.NOT_READY.status());
+    assertThat(ran.err())
+        .containsIgnoringWhitespaces("'simulated-init' command of db1 exited with code 3: no space");
+  }
+
   @NeedsDocker
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

@@ -168,6 +168,14 @@ public interface SystemUnderTest extends SystemDriver {
     return SimulatedHosts.SHARED;
   }
 
+  /**
+   * Returns a command that fills a simulated node's data directory before its first start, or an
+   * empty list. The simulator runs each distinct command once, and copies the result for later runs.
+   */
+  default List<String> simulatedInit(NodeAddresses node, SystemOptions options) {
+    return List.of();
+  }
+
   /** Returns the image of a node's container; empty if there is none. */
   Optional<ContainerImage> image(SystemOptions options);
 

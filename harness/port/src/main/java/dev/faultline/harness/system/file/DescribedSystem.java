@@ -59,6 +59,7 @@ import javax.net.ssl.SSLContext;
  * @param timekeeping how nodes read the time
  * @param members the commands for membership changes; empty if they are not supported
  * @param simulatedAs the simulator to use, if the file specifies one
+ * @param simulatedInit the command that fills a simulated node's data directory; empty if none
  * @param huntVariants the configurations that hunts choose from
  * @param maintenance the maintenance operations that the file defines
  * @param simulatedHosts how simulated nodes are addressed
@@ -86,6 +87,7 @@ record DescribedSystem(
     Timekeeping timekeeping,
     Optional<MemberCommands.Words> members,
     Optional<ProgramKind> simulatedAs,
+    List<Template> simulatedInit,
     Variants huntVariants,
     List<Maintenance> maintenance,
     SimulatedHosts simulatedHosts,
@@ -160,6 +162,7 @@ record DescribedSystem(
         timekeeping,
         members,
         simulatedAs,
+        simulatedInit,
         huntVariants,
         maintenance,
         simulatedHosts,
@@ -188,6 +191,15 @@ record DescribedSystem(
     List<String> command = new ArrayList<>(command(start, node, options));
     command.set(0, found);
     return new Launch(command, environment(node, options));
+  }
+
+  /** Returns no command with {@code --program}, which may not understand the command's files. */
+  @Override
+  public List<String> simulatedInit(NodeAddresses node, SystemOptions options) {
+    return simulatedInit.isEmpty() || options.program().isPresent()
+        ? List.of()
+        : ShellCommands.arguments(
+            simulatedInit.stream().map(word -> word.word(node, options)).toList());
   }
 
   @Override

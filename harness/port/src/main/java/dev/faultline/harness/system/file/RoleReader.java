@@ -51,6 +51,7 @@ record RoleReader(
           "clock",
           "members",
           SystemFile.SIMULATED_AS,
+          SystemFile.SIMULATED_INIT,
           SystemFile.SIMULATED_HOSTS);
 
   /** The top-level keys that the client role does not inherit. */

@@ -211,6 +211,12 @@ record RoleSystem(
   }
 
   @Override
+  public List<String> simulatedInit(NodeAddresses node, SystemOptions options) {
+    FileRole role = roleOf(node.node());
+    return role.system().simulatedInit(node.among(role.nodes()), optionsOf(role, options));
+  }
+
+  @Override
   public Optional<ContainerImage> imageOf(String node, SystemOptions options) {
     FileRole role = roleOf(node);
     return role.system().image(role.options(optionsOf(role, options)));

@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 public final class SystemFile {
 
   static final String SIMULATED_AS = "simulated-as";
+  static final String SIMULATED_INIT = "simulated-init";
   static final String SIMULATED_HOSTS = "simulated-hosts";
 
   static final List<String> KEYS =
@@ -53,6 +54,7 @@ public final class SystemFile {
           FileVariants.PROBE,
           FileVariants.SNAPSHOT_AFTER,
           SIMULATED_HOSTS,
+          SIMULATED_INIT,
           RoleLayout.ROLES,
           RoleLayout.CLIENTS,
           FileSetup.KEY,

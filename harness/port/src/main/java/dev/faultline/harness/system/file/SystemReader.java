@@ -165,6 +165,7 @@ final class SystemReader {
         timekeeping(),
         members(driver),
         simulatedAs(),
+        templates.ofProgram(FileTemplates.located(keys.list(SystemFile.SIMULATED_INIT)), List.of()),
         FileVariants.read(keys, options.keySet()),
         FileMaintenance.all(keys, templates, directory, driver),
         ports.simulatedHosts(

@@ -286,6 +286,20 @@ public final class ProgramCluster extends VirtualCluster {
           new SimulatedClock(
               surroundings.settings(), surroundings.seed().fork("clock of " + name).random());
       nodes.put(name, new ProgramNode(addresses, clock, factory));
+      initialize(addresses(name, clients, peers, metrics, Path.of(".")).withMorePorts(more));
+    }
+  }
+
+  /**
+   * Fills the data directory of {@code node}, whose addresses give it as the working directory,
+   * with the result of {@link SystemUnderTest#simulatedInit}.
+   */
+  private void initialize(NodeAddresses node) throws EnvironmentException, IOException {
+    List<String> command = system.simulatedInit(node, options);
+    if (!command.isEmpty()) {
+      Launch ofNode = withPath(node, system.process(node, options));
+      InitialData.of(node.node(), new Launch(command, ofNode.environment()), surroundings.inputs())
+          .copyTo(scratch.path().resolve(node.node()), events);
     }
   }
 
@@ -319,9 +333,12 @@ public final class ProgramCluster extends VirtualCluster {
     Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
     Launch launch =
         next == null ? system.process(node, options) : next.system().process(node, next.options());
+    return ProgramOutput.addToSimulated(withPath(node, launch), output(node.node()));
+  }
+
+  private Launch withPath(NodeAddresses node, Launch launch) throws IOException {
     boolean hasRoles = !system.roles(List.of(node.node())).named().isEmpty();
-    return ProgramOutput.addToSimulated(
-        hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch), output(node.node()));
+    return hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch);
   }
 
   NodePrograms.Machines linuxMachines() throws EnvironmentException {

@@ -134,6 +134,18 @@ public final class ScratchFolder implements AutoCloseable {
     return new ScratchFolder(empty(parent.folder).toRealPath(), parent);
   }
 
+  /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */
+  static synchronized ScratchFolder openForManyRuns() throws IOException {
+    Path place = place();
+    Locked parent = lockFirstFree(number -> ofSeed(place, number), FIRST_OF_SEEDS + 2 * SEEDS);
+    return new ScratchFolder(empty(parent.folder).toRealPath(), parent);
+  }
+
+  /** Keeps a directory from {@link #openForManyRuns} until the JVM exits. Do not close it then. */
+  void deleteOnExit() throws IOException {
+    FileTree.deleteOnExit(Objects.requireNonNull(parent).folder);
+  }
+
   private static Path empty(Path parent) throws IOException {
     Path folder = parent.resolve(RUN);
     FileTree.delete(folder); // A killed JVM may have left it behind.

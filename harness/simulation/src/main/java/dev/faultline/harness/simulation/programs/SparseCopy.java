@@ -23,7 +23,8 @@ final class SparseCopy {
 
   /**
    * Copies directories, regular files and symbolic links, which are not followed. Sockets and FIFOs
-   * are left out. The copies keep their permissions, but the owner can always change them.
+   * are left out. The copies keep their permissions, but the owner can always change them. A
+   * file that already exists in {@code to} is kept.
    */
   static void tree(Path from, Path to) throws IOException {
     PosixFileAttributes source =
@@ -36,6 +37,8 @@ final class SparseCopy {
       for (Path entry : MoreFiles.listFiles(from)) {
         tree(entry, to.resolve(entry.getFileName()));
       }
+    } else if (Files.exists(to, NOFOLLOW_LINKS)) {
+      return;
     } else if (source.isRegularFile()) {
       file(from, to);
     } else {
