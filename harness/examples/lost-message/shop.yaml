@@ -23,7 +23,6 @@ roles:
     arguments: ["{client.port}", "{db.client}", "{nats.client}", "fixed={fixed}"]
     after: [db, nats]
 clients: app
-http: {}
 operations:
   order:
     arguments: {id: unique}

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -103,11 +104,16 @@ record FileDriver(ClassLoader loader, Optional<String> compiled, Map<String, Str
               api.get().notIn(apis)
                   + "; for any other API, write a driver and name it under 'client'");
     }
+    // Custom operations and rules contain their requests, so they need no 'http' section.
+    Optional<YamlNode> requests =
+        http.isPresent() || jdbc.isPresent() || rules.ifAny().isEmpty()
+            ? http
+            : Optional.of(new YamlNode.Mapping(keys.where(), new LinkedHashMap<>()));
     return switch (api.map(YamlNode.Text::value)
-        .orElse(http.isPresent() ? HTTP : jdbc.isPresent() ? JDBC : ETCD_V3)) {
+        .orElse(requests.isPresent() ? HTTP : jdbc.isPresent() ? JDBC : ETCD_V3)) {
       case HTTP ->
           HttpDriver.read(
-              http.orElseThrow(() ->
+              requests.orElseThrow(() ->
                   keys.wrong("'api: http' requires the key 'http', which defines the requests")),
               rules);
       case JDBC ->

@@ -7,10 +7,12 @@ import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.driver.HttpDriver;
 import dev.faultline.nemeses.Roles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -134,6 +136,13 @@ class RoleSystemTest {
             stage.role() + stage.after() + stage.setup().stream().map(SetupStep::nodes).toList())
         .containsExactly(
             "db[][[db1, db2]]", "worker[db][]", "app[worker][]", "[db, worker, app][[app1]]");
+  }
+
+  @Test
+  void customOperationsAreHttpRequestsByDefault() throws Exception {
+    String operations = "operations: {buy: {do: POST /buy}}\nrules: {paid: {ask: GET /due, always: 0}}";
+    DrivenSystem shop = (DrivenSystem) read(SHOP.replaceFirst("http: .*", operations));
+    assertThat(shop.driver()).isInstanceOf(HttpDriver.class);
   }
 
   @ParameterizedTest
