@@ -183,9 +183,15 @@ record ClusterStart(
   private Obstacle exited(NodeExit exit) {
     LogTail log = environment.log(exit.node());
     List<String> shown = log.last(LOG_LINES_SHOWN);
+    String definition =
+        stages.stream()
+            .filter(stage -> !stage.role().isEmpty() && stage.nodes().contains(exit.node()))
+            .map(stage -> stage.where() + ": ")
+            .findFirst()
+            .orElse("");
     return new Obstacle(
-        "node %s exited during startup with code %d%s"
-            .formatted(exit.node(), exit.exitCode(), log.cause().map(": "::concat).orElse("")),
+        "%snode %s exited during startup with code %d%s"
+            .formatted(definition, exit.node(), exit.exitCode(), log.cause().map(": "::concat).orElse("")),
         shown.isEmpty()
             ? "Its log in " + log.place() + " is empty."
             : "Last lines of its log in " + log.place() + ":\n    " + String.join("\n    ", shown),

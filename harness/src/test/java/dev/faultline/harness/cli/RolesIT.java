@@ -185,6 +185,17 @@ class RolesIT {
         .containsIgnoringWhitespaces("system.yaml:5:9: the setup step for n1 " + message);
   }
 
+  @Test
+  void aRoleThatExitsAtTheStartIsReportedWithItsLine() throws IOException {
+    String system = "name: a\nclients: app\nroles:\n  app: {program: [sh, -c, 'exit 3', '{client}']}\n";
+
+    Ran ran = run(system + WORKLOAD, "{\"version\": 1, \"steps\": []}", "simulated", "runs");
+
+    assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(ExitCode.NOT_READY.status());
+    assertThat(ran.err())
+        .containsIgnoringWhitespaces("system.yaml:4:3: node app1 exited during startup with code 3");
+  }
+
   private Ran runWithInit(String command) throws IOException {
     String system =
         """
