@@ -13,7 +13,12 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SequencedMap;
 
@@ -55,7 +60,12 @@ public final class RegressionReplay {
       Optional<SequencedMap<ScenarioKey<?>, String>> options = forHuntedSystem(entry.options());
       if (options.isPresent()) {
         applicable++;
-        replay(options.get(), entry.build());
+        // With other arguments, the recorded seed means as little as with another build.
+        boolean hasSameArguments =
+            Objects.equals(
+                options.get().get(ClusterSettings.ARGUMENTS),
+                entry.options().get(ClusterSettings.ARGUMENTS));
+        replay(options.get(), hasSameArguments ? Optional.of(entry.build()) : Optional.empty());
       }
     }
     if (applicable == 0) {
@@ -75,7 +85,7 @@ public final class RegressionReplay {
                 changed == 0 ? "" : variations));
   }
 
-  private void replay(SequencedMap<ScenarioKey<?>, String> options, String recordedBuild)
+  private void replay(SequencedMap<ScenarioKey<?>, String> options, Optional<String> recordedBuild)
       throws IOException, EnvironmentException {
     Optional<HuntedRun> run = hunt.repeat(options);
     if (run.isEmpty()) {
@@ -100,10 +110,10 @@ public final class RegressionReplay {
   }
 
   private static Optional<NearbyRuns> variationsIfChanged(
-      SequencedMap<ScenarioKey<?>, String> options, String recordedBuild) {
+      SequencedMap<ScenarioKey<?>, String> options, Optional<String> recordedBuild) {
     try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
       RunRequest request = setup.request();
-      return ProgramChecksums.of(request).id().equals(recordedBuild)
+      return recordedBuild.equals(Optional.of(ProgramChecksums.of(request).id()))
           ? Optional.empty()
           : Optional.of(new NearbyRuns(request.scenario(), request.plan()));
     }
@@ -111,7 +121,7 @@ public final class RegressionReplay {
 
   /**
    * Returns the options with which {@code run} is replayed; empty if it does not apply. A run of
-   * any version of the hunted system uses the hunted version and program. Unmodified servers may
+   * any version of the hunted system uses the hunted version, program and arguments. Unmodified servers may
    * need a separate JVM, so their runs are replayed only by a hunt of the same server.
    */
   private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
@@ -123,6 +133,9 @@ public final class RegressionReplay {
       options.replace(ClusterSettings.SYSTEM, hunted.system());
       options.compute(
           ClusterSettings.PROGRAM, (key, old) -> hunted.options().program().orElse(null));
+      if (runsPrograms) {
+        setArguments(options, before.cluster().options().arguments(), hunted.options().arguments());
+      }
       return Optional.of(options);
     }
     return !runsPrograms
@@ -130,5 +143,21 @@ public final class RegressionReplay {
             && RunSetup.isSimulatedInProcess(before)
         ? Optional.of(options)
         : Optional.empty();
+  }
+
+  /**
+   * Replaces the {@code recorded} arguments in {@code options} with those of the hunt, if it has
+   * any. The variants that the earlier hunt chose are kept, unless this one sets them.
+   */
+  static void setArguments(
+      Map<ScenarioKey<?>, String> options, List<String> recorded, List<String> ofHunt) {
+    if (Collections.indexOfSubList(recorded, ofHunt) == 0) {
+      return;
+    }
+    options.put(ClusterSettings.ARGUMENTS, String.join(" ", ofHunt));
+    SystemVariants variants = SystemVariants.of(Scenario.resolve(GivenOptions.ofOptions(options)));
+    List<String> arguments = new ArrayList<>(ofHunt);
+    arguments.addAll(variants.in(Map.of(), recorded));
+    options.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
   }
 }
