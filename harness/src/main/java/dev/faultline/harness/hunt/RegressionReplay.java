@@ -121,8 +121,8 @@ public final class RegressionReplay {
 
   /**
    * Returns the options with which {@code run} is replayed; empty if it does not apply. A run of
-   * any version of the hunted system uses the hunted version, program and arguments. Unmodified servers may
-   * need a separate JVM, so their runs are replayed only by a hunt of the same server.
+   * any version of the hunted system uses the hunted version, program and arguments. Unmodified
+   * servers may need a separate JVM, so their runs are replayed only by a hunt of the same server.
    */
   private Optional<SequencedMap<ScenarioKey<?>, String>> forHuntedSystem(
       SequencedMap<ScenarioKey<?>, String> run) {

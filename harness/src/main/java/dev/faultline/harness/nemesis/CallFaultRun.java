@@ -1,7 +1,6 @@
 package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
-import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.CallInjector;
 import dev.faultline.nemeses.CallInjector.Hit;
@@ -12,7 +11,6 @@ import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.NumberText;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

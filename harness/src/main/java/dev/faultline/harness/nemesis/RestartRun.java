@@ -9,7 +9,6 @@ import dev.faultline.nemeses.fault.Variant.UpgradeShape;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,6 @@ package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Defects;
-import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.nemeses.NodeCondition;
@@ -15,9 +14,6 @@ import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.NumberText;
 import java.util.List;
-import java.util.Objects;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

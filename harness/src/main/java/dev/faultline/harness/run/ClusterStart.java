@@ -191,7 +191,8 @@ record ClusterStart(
             .orElse("");
     return new Obstacle(
         "%snode %s exited during startup with code %d%s"
-            .formatted(definition, exit.node(), exit.exitCode(), log.cause().map(": "::concat).orElse("")),
+            .formatted(
+                definition, exit.node(), exit.exitCode(), log.cause().map(": "::concat).orElse("")),
         shown.isEmpty()
             ? "Its log in " + log.place() + " is empty."
             : "Last lines of its log in " + log.place() + ":\n    " + String.join("\n    ", shown),

@@ -187,13 +187,15 @@ class RolesIT {
 
   @Test
   void aRoleThatExitsAtTheStartIsReportedWithItsLine() throws IOException {
-    String system = "name: a\nclients: app\nroles:\n  app: {program: [sh, -c, 'exit 3', '{client}']}\n";
+    String system =
+        "name: a\nclients: app\nroles:\n  app: {program: [sh, -c, 'exit 3', '{client}']}\n";
 
     Ran ran = run(system + WORKLOAD, "{\"version\": 1, \"steps\": []}", "simulated", "runs");
 
     assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(ExitCode.NOT_READY.status());
     assertThat(ran.err())
-        .containsIgnoringWhitespaces("system.yaml:4:3: node app1 exited during startup with code 3");
+        .containsIgnoringWhitespaces(
+            "system.yaml:4:3: node app1 exited during startup with code 3");
   }
 
   private Ran runWithInit(String command) throws IOException {
@@ -234,7 +236,8 @@ class RolesIT {
 
     assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(ExitCode.NOT_READY.status());
     assertThat(ran.err())
-        .containsIgnoringWhitespaces("'simulated-init' command of db1 exited with code 3: no space");
+        .containsIgnoringWhitespaces(
+            "'simulated-init' command of db1 exited with code 3: no space");
   }
 
   @NeedsDocker

@@ -170,7 +170,8 @@ public interface SystemUnderTest extends SystemDriver {
 
   /**
    * Returns a command that fills a simulated node's data directory before its first start, or an
-   * empty list. The simulator runs each distinct command once, and copies the result for later runs.
+   * empty list. The simulator runs each distinct command once, and copies the result for later
+   * runs.
    */
   default List<String> simulatedInit(NodeAddresses node, SystemOptions options) {
     return List.of();

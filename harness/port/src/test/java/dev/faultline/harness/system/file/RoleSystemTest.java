@@ -140,7 +140,8 @@ class RoleSystemTest {
 
   @Test
   void customOperationsAreHttpRequestsByDefault() throws Exception {
-    String operations = "operations: {buy: {do: POST /buy}}\nrules: {paid: {ask: GET /due, always: 0}}";
+    String operations =
+        "operations: {buy: {do: POST /buy}}\nrules: {paid: {ask: GET /due, always: 0}}";
     DrivenSystem shop = (DrivenSystem) read(SHOP.replaceFirst("http: .*", operations));
     assertThat(shop.driver()).isInstanceOf(HttpDriver.class);
   }

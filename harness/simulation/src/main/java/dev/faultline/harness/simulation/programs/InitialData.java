@@ -102,7 +102,8 @@ final class InitialData {
     try (NodePrograms.Machines machines = NodePrograms.require("").begin(surroundings, network)) {
       NodeMachine machine =
           machines.machine(
-              new NodeMachine.Setup(node, launch, data, data, log, clock, exit::complete, () -> {}));
+              new NodeMachine.Setup(
+                  node, launch, data, data, log, clock, exit::complete, () -> {}));
       machine.start();
       try {
         boolean isRunnable = true;

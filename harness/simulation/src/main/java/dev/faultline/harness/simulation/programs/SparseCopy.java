@@ -23,8 +23,8 @@ final class SparseCopy {
 
   /**
    * Copies directories, regular files and symbolic links, which are not followed. Sockets and FIFOs
-   * are left out. The copies keep their permissions, but the owner can always change them. A
-   * file that already exists in {@code to} is kept.
+   * are left out. The copies keep their permissions, but the owner can always change them. A file
+   * that already exists in {@code to} is kept.
    */
   static void tree(Path from, Path to) throws IOException {
     PosixFileAttributes source =
