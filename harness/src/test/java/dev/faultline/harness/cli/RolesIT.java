@@ -211,8 +211,9 @@ class RolesIT {
           store: {system: etcd, count: 1}
         clients: store
         run: {rate: 10, duration: 1s, election: 500ms}
-        """;
-    return run(system.formatted(command), "{\"version\": 1, \"steps\": []}", "simulated", "runs");
+        """
+            .formatted(command);
+    return run(system, "{\"version\": 1, \"steps\": []}", "simulated", "runs");
   }
 
   @Test
