@@ -8,6 +8,7 @@ import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.file.EtcdSystem;
 import dev.faultline.results.RunDirectory;
 import java.io.File;
 import java.io.IOException;
@@ -57,13 +58,21 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
     boolean isBundled =
         SimulatorChoice.inProcess(request.system()).isPresent()
             && cluster.options().program().isEmpty();
-    if (isLocal && !isBundled) {
+    // A plugin for real processes may create files when it is asked for a command, so it must not
+    // be asked with placeholder addresses.
+    boolean hasKnownCommand =
+        cluster.kind() == ClusterKind.SIMULATED
+            || request.scenario().system().file().isPresent()
+            || request.system() instanceof EtcdSystem;
+    if (isLocal && !isBundled && hasKnownCommand) {
       commandWords(request.system(), cluster.options(), cluster)
           .forEach(word -> files.addAll(filesIn(word)));
+    } else if (isLocal) {
+      cluster.options().program().map(Path::of).ifPresent(files::add);
     }
     request
         .upgrade()
-        .filter(unused -> isLocal)
+        .filter(unused -> isLocal && hasKnownCommand)
         .ifPresent(next ->
             commandWords(next.system(), next.options(), cluster)
                 .forEach(word -> files.addAll(filesIn(word))));
