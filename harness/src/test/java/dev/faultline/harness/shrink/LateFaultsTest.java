@@ -16,21 +16,21 @@ import org.junit.jupiter.api.Test;
 
 class LateFaultsTest {
 
-  /** This run violates an invariant within its first 100 ms, without any fault. */
+  /** This run violates an invariant just before 7 s, because of the early fault. */
   private static final Path SCENARIO =
-      Path.of("src/test/resources/stories/acknowledge-before-flush/scenario.yaml");
+      Path.of("src/test/resources/stories/expire-by-own-clock/scenario.yaml");
 
   private static final String PLAN =
       """
       {"version": 1, "steps": [
-        {"id": "early", "at": "0s", "for": "1s", "fault": "slow:one", "nodes": ["n2"], "latency": "50ms"},
-        {"id": "late", "at": "1500ms", "for": "100ms", "fault": "disk:slow", "nodes": ["n2"], "latency": "50ms"},
+        {"id": "early", "at": "200ms", "for": "2700ms", "fault": "partition:halves", "nodes": ["n3", "n2"]},
+        {"id": "late", "at": "9s", "for": "100ms", "fault": "disk:slow", "nodes": ["n2"], "latency": "50ms"},
         {"id": "next", "after": {"event": "fault-stopped", "step": "late"}, "for": "100ms", "fault": "pause:one", "nodes": ["n2"]}]}
       """;
 
   private static Candidate candidate() throws Exception {
     return new Candidate(GivenOptions.read(SCENARIO), new PlanJson().read(PLAN, "plan"))
-        .with(LoadSettings.DURATION, "2s");
+        .with(LoadSettings.DURATION, "10s");
   }
 
   @Test
