@@ -136,6 +136,11 @@ public record FindingKind(String checker, String violation) {
             || other.broaderViolations().contains(violation));
   }
 
+  /** Reports whether this kind names a likely cause, or the message of a crash. */
+  public boolean hasSymptom() {
+    return !symptom().isEmpty() || violation.startsWith(EXITED + ": " + CrashMessage.PREFIX);
+  }
+
   private String symptom() {
     String[] parts = violation.split(": ", 2);
     return parts.length == 2 && CHECKERS_WITH_SYMPTOMS.contains(checker) ? parts[1] : "";

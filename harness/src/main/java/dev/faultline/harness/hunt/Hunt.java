@@ -88,6 +88,10 @@ public final class Hunt {
   private final CompletableFuture<@Nullable Void> end = new CompletableFuture<>();
 
   private final Set<String> compared = new HashSet<>();
+
+  /** The kinds that runs of unmodified servers were reported under. Those runs never overlap. */
+  private final Set<FindingKind> reported = new HashSet<>();
+
   private @Nullable Keeping keeping;
   private SiteCoverage sites = new SiteCoverage();
   private boolean found;
@@ -272,6 +276,8 @@ public final class Hunt {
         return made;
       }
       HuntedRun run = classify(made.get(), request);
+      run = run.with(run.exercised(), run.triage().preferringNew(reported));
+      run.triage().open().ifPresent(violation -> reported.add(violation.kind()));
       if (number % REPEATED_ONE_IN == REPEATED_FIRST) {
         Optional<HuntedRun> again = makeAfresh(number, options, common);
         run = again.isPresent() ? run.comparedWith(again.get().run()) : run;

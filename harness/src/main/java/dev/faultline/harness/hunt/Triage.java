@@ -6,6 +6,7 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,12 +15,12 @@ import java.util.Set;
  * The violations of one run, divided into those that the user has accepted and the others. A
  * violation has the same identifier as in a campaign, so one file of accepted findings serves both.
  *
- * @param open the most important violation that is not accepted, if there is any
+ * @param unaccepted the violations that are not accepted, the most important first
  * @param accepted the identifiers of the accepted violations
  */
-record Triage(Optional<Identity> open, List<String> accepted) {
+record Triage(List<Identity> unaccepted, List<String> accepted) {
 
-  static final Triage NONE = new Triage(Optional.empty(), List.of());
+  static final Triage NONE = new Triage(List.of(), List.of());
 
   static Triage of(Scenario scenario, List<CheckResult> results, Set<String> acceptedIds) {
     String system =
@@ -36,11 +37,32 @@ record Triage(Optional<Identity> open, List<String> accepted) {
           .findFirst()
           .ifPresentOrElse(accepted::add, () -> open.add(violation));
     }
-    return new Triage(open.stream().findFirst(), accepted);
+    return new Triage(open, accepted);
+  }
+
+  /** Returns the violation under which the run is reported, if there is any. */
+  Optional<Identity> open() {
+    return unaccepted.stream().findFirst();
+  }
+
+  /**
+   * Keeps a frequent bug from hiding a rare one in the same run. If the first violation is among
+   * the {@code reported} kinds, a later one with a new symptom takes its place. Violations without
+   * a symptom do not, because they are often consequences of the first.
+   */
+  Triage preferringNew(Set<FindingKind> reported) {
+    if (open().filter(first -> reported.contains(first.kind())).isEmpty()) {
+      return this;
+    }
+    List<Identity> ordered = new ArrayList<>(unaccepted);
+    ordered.sort(
+        Comparator.comparing(each ->
+            !each.kind().hasSymptom() || reported.stream().anyMatch(each.kind()::resembles)));
+    return new Triage(ordered, accepted);
   }
 
   /** Returns whether the run has violations, and all of them are accepted. */
   boolean isAccepted() {
-    return open.isEmpty() && !accepted.isEmpty();
+    return unaccepted.isEmpty() && !accepted.isEmpty();
   }
 }
