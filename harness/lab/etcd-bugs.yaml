@@ -41,6 +41,7 @@
   what: The revision decreases after a crash during compaction
   since: [3.4.0, 3.5.0]
   fixed: [3.4.32, 3.5.14]
+  kind: '(revisions: duplicate-revision|replicas: decreased-revision)'
 "18089":
   what: Compaction drops a delete event
   since: [3.4.0, 3.5.0]
@@ -49,9 +50,11 @@
 "18055":
   what: Panic after two snapshots in quick succession
   since: [3.4.0, 3.5.0, 3.6.0]
+  kind: 'logs: exited unasked: logged panic: failed to open snapshot backend.*'
 "18667":
   what: Members diverge after a transaction reads a compacted revision
   since: [3.4.0, 3.5.0, 3.6.0]
+  kind: '.*: after a rejected transaction'
 "19179":
   what: A delete event is missing after a crash during compaction
   since: [3.4.0, 3.5.0]
