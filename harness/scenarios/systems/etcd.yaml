@@ -58,7 +58,7 @@ variants: # hunts choose one value of each; small limits make rare code paths co
   nodes: [1, 1, 3, 3, 3, 3, 3, 3, 3, 5]
   --snapshot-count: [default, 10, 50, 200]
   --snapshot-catchup-entries | --experimental-snapshot-catchup-entries: [5, 50]
-  --compaction-batch-limit | --experimental-compaction-batch-limit: [default, 5, 20, 100]
+  --compaction-batch-limit | --experimental-compaction-batch-limit: [default, 1, 2, 5, 20]
   --backend-batch-limit: [default, default, 5, 50]
   --backend-batch-interval: [default, default, 20ms, 1s]
   --watch-progress-notify-interval | --experimental-watch-progress-notify-interval: [default, 100ms]

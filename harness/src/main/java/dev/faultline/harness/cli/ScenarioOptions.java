@@ -58,6 +58,7 @@ final class ScenarioOptions {
                   FaultSettings.FOR,
                   FaultSettings.UNTIL,
                   FaultSettings.PLAN,
+                  FaultSettings.FINAL_RESTART,
                   FaultSettings.WIPE_ON_RESTART,
                   FaultSettings.CORRUPT_FILES,
                   FaultSettings.FAILPOINT,

@@ -40,6 +40,9 @@ final class RunDraft {
   /** Whether the run lasts for minutes, and so must have few restarts. */
   boolean isLong;
 
+  /** Whether the load is so light that background work, such as compaction, is what matters. */
+  boolean isNearlyIdle;
+
   RunDraft(SearchSpace space, Seed seed) {
     this.space = space;
     this.seed = seed;

@@ -83,6 +83,9 @@ public final class ScenarioGenerator {
     if (space.changesMembers()) {
       all.add(ScenarioGenerator::changeMembers);
     }
+    if (space.isLinuxProgram() && space.allows("kill")) {
+      all.add(ScenarioGenerator::restartAtEnd);
+    }
     return all;
   }
 
@@ -121,6 +124,7 @@ public final class ScenarioGenerator {
             FaultSettings.EVERY,
             FaultSettings.FOR,
             FaultSettings.UNTIL,
+            FaultSettings.FINAL_RESTART,
             Workloads.WORKLOAD,
             SimulatorFaultOptions.WITH,
             CommonOptions.PROGRESS_REQUESTS,
@@ -193,6 +197,20 @@ public final class ScenarioGenerator {
         && run.get(FaultSettings.UNTIL).isEmpty()
         && run.addedFaults().stream().noneMatch(fault -> fault.startsWith(SearchSpace.CORRUPT))) {
       run.addFault(SearchSpace.MEMBER);
+    }
+  }
+
+  /**
+   * A server reads its files only when it starts, so a snapshot or a maintenance operation that has
+   * damaged them goes unnoticed without a later restart.
+   */
+  private static void restartAtEnd(RunDraft run) {
+    boolean rewritesFiles =
+        run.get(FaultSettings.UNTIL).isPresent()
+            || run.addedFaults().stream().anyMatch(run.space().maintenance()::contains);
+    boolean hasOnlyMaintenanceAdded = run.space().maintenance().containsAll(run.addedFaults());
+    if (rewritesFiles && hasOnlyMaintenanceAdded && run.choosesFaults()) {
+      run.set(FaultSettings.FINAL_RESTART, "yes");
     }
   }
 

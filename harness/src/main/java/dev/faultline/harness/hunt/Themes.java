@@ -32,6 +32,7 @@ final class Themes implements Strategy {
       List.of(
           new Theme(4, run -> true, Themes::crashes),
           new Theme(3, run -> run.space().diskFaults().contains(POWER_CUT), Themes::powerCuts),
+          new Theme(2, run -> run.space().allows("kill"), Themes::idleCrashes),
           new Theme(3, run -> isReplicated(run, "reset"), Themes::badLinks),
           new Theme(2, run -> isReplicated(run, "pause"), Themes::staleLeaders),
           new Theme(1, run -> isReplicated(run, "kill"), Themes::elections),
@@ -90,6 +91,20 @@ final class Themes implements Strategy {
     run.choose(FaultSettings.FAULTS, random, "kill", "kill", "kill,pause", "kill,partition");
     run.choose(FaultSettings.EVERY, random, "1s", "2s");
     run.choose(FaultSettings.FOR, random, "500ms", "1s");
+  }
+
+  /**
+   * Nodes crash often under a light load. What background work, such as a compaction, leaves on
+   * disk is then not overwritten at once by the next request.
+   */
+  private static void idleCrashes(RunDraft run, RandomGenerator random) {
+    run.isNearlyIdle = true;
+    run.choose(LoadSettings.RATE, random, "20", "40");
+    run.set(ClusterSettings.ELECTION, "200ms");
+    run.set(FaultSettings.FAULTS, "kill");
+    run.set(FaultSettings.EVERY, "700ms");
+    run.set(FaultSettings.FOR, "100ms");
+    run.heartbeats = 5;
   }
 
   /** Nodes lose the writes that they have not synced, which a killed process does not. */

@@ -19,25 +19,36 @@ final class WatchOptions implements Strategy {
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("watch options");
     boolean needsSnapshot = run.get(FaultSettings.UNTIL).isPresent();
-    switch (needsSnapshot && random.nextInt(4) > 0 ? 1 : random.nextInt(8)) {
-      case 0 -> run.choose(TRAFFIC, random, "standard", "deletes,frequent-compaction");
-      case 1, 2, 3 -> {
-        run.choose(STYLES, random, "long-lived", "long-lived,future", "long-lived,shared,future");
-        run.choose(TRAFFIC, random, "no-compaction", "no-compaction", "deletes,no-compaction");
-      }
-      case 4, 5 -> {
-        run.choose(STYLES, random, "long-lived,slow,shared,past", "long-lived,slow,past,future");
-        run.choose(
-            TRAFFIC,
-            random,
-            "varied-sizes,frequent-compaction",
-            "deletes,varied-sizes,frequent-compaction");
-      }
-      default -> {
-        run.choose(STYLES, random, "past", "long-lived,past");
-        run.choose(
-            TRAFFIC, random, "deletes,frequent-compaction", "fresh-keys,frequent-compaction");
+    if (needsSnapshot && random.nextInt(4) > 0) {
+      keepHistory(run, random);
+    } else if (run.isNearlyIdle) {
+      compactDeletions(run, random);
+    } else {
+      switch (random.nextInt(8)) {
+        case 0 -> run.choose(TRAFFIC, random, "standard", "deletes,frequent-compaction");
+        case 1, 2 -> keepHistory(run, random);
+        case 3, 4, 5 -> overloadStreams(run, random);
+        default -> compactDeletions(run, random);
       }
     }
+  }
+
+  private static void keepHistory(RunDraft run, RandomGenerator random) {
+    run.choose(STYLES, random, "long-lived", "long-lived,future", "long-lived,shared,future");
+    run.choose(TRAFFIC, random, "no-compaction", "no-compaction", "deletes,no-compaction");
+  }
+
+  private static void overloadStreams(RunDraft run, RandomGenerator random) {
+    run.choose(STYLES, random, "long-lived,slow,shared,past", "long-lived,slow,past,future");
+    run.choose(
+        TRAFFIC,
+        random,
+        "varied-sizes,frequent-compaction",
+        "deletes,varied-sizes,frequent-compaction");
+  }
+
+  private static void compactDeletions(RunDraft run, RandomGenerator random) {
+    run.choose(STYLES, random, "past", "long-lived,past");
+    run.choose(TRAFFIC, random, "deletes,frequent-compaction", "fresh-keys,frequent-compaction");
   }
 }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import com.google.common.collect.Comparators;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.CapabilityTable.Requirement;
@@ -23,16 +24,20 @@ import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
+import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.MaintenancePlan;
 import dev.faultline.nemeses.plan.PlanGenerator;
+import dev.faultline.nemeses.plan.Trigger;
 import dev.faultline.results.text.ScreenText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -58,6 +63,8 @@ record BreakableCluster(
 
   private static final Set<Capability> CLOCKS =
       EnumSet.of(Capability.CLOCK_SET, Capability.CLOCK_RATE);
+
+  private static final Duration FINAL_DOWNTIME = Duration.ofMillis(200);
 
   /**
    * Creates an instance for a scenario. Plugins are searched for custom faults only if one may be
@@ -332,7 +339,20 @@ record BreakableCluster(
     for (int i = 0; i < asked.failpoints().size(); i++) {
       steps.add(asked.failpoints().get(i).step("p" + (i + 1), supported.roles()));
     }
+    if (asked.finalRestart()) {
+      steps.add(finalRestart());
+    }
     return new FaultPlan(steps);
+  }
+
+  private FaultStep finalRestart() {
+    Duration total = scenario.load().duration();
+    Duration lead = Comparators.min(FINAL_DOWNTIME.multipliedBy(2), total);
+    return new FaultStep(
+        "final-restart",
+        new Trigger.At(total.minus(lead)),
+        lead.dividedBy(2),
+        new Fault(StandardFault.KILL, Target.ALL, List.of()));
   }
 
   private boolean isMaintenance(FaultSpec spec) {

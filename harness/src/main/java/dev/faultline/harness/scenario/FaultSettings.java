@@ -34,6 +34,7 @@ public record FaultSettings(
     Duration lasting,
     Optional<EndCondition> until,
     Optional<Path> plan,
+    boolean finalRestart,
     boolean wipeOnRestart,
     List<String> corruptFiles,
     List<FailpointText> failpoints) {
@@ -131,6 +132,14 @@ public record FaultSettings(
           (given, unused) -> given.optional().map(Path::of),
           plan -> plan.map(file -> ScenarioKey.quoted(file.toString())).orElse(""));
 
+  public static final ScenarioKey<Boolean> FINAL_RESTART =
+      ScenarioKey.onOff(
+              "final-restart",
+              "Kill and restart all nodes at the end of the workload, so that damage to their files shows in the final reads.")
+          .unusedWhere(scenario ->
+              Scenario.reason(
+                  scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults"));
+
   public static final ScenarioKey<Boolean> WIPE_ON_RESTART =
       ScenarioKey.onOff(
           "wipe-on-restart",
@@ -167,7 +176,16 @@ public record FaultSettings(
                   scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults"));
 
   static final List<ScenarioKey<?>> KEYS =
-      List.of(FAULTS, EVERY, FOR, UNTIL, PLAN, WIPE_ON_RESTART, CORRUPT_FILES, FAILPOINT);
+      List.of(
+          FAULTS,
+          EVERY,
+          FOR,
+          UNTIL,
+          PLAN,
+          FINAL_RESTART,
+          WIPE_ON_RESTART,
+          CORRUPT_FILES,
+          FAILPOINT);
 
   /**
    * Parses a list of faults. If no custom faults can exist, an unknown name is rejected here, where

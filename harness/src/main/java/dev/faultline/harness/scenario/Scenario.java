@@ -360,6 +360,7 @@ public record Scenario(
         get(FaultSettings.FOR),
         get(FaultSettings.UNTIL),
         get(FaultSettings.PLAN),
+        get(FaultSettings.FINAL_RESTART),
         get(FaultSettings.WIPE_ON_RESTART),
         get(FaultSettings.CORRUPT_FILES),
         get(FaultSettings.FAILPOINT));

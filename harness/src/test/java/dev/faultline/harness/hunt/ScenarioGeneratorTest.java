@@ -183,6 +183,10 @@ class ScenarioGeneratorTest {
         RunSetup.of(Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(drawn)))).close();
       }
       runs.merge(drawn.get(option("workload")), 1, Integer::sum);
+      if (drawn.containsKey(FaultSettings.FINAL_RESTART)) {
+        runs.merge("final-restart", 1, Integer::sum);
+        assertThat(drawn.get(FaultSettings.FAULTS)).doesNotContain("member");
+      }
       for (String fault : drawn.getOrDefault(FaultSettings.FAULTS, "").split(",", -1)) {
         runs.merge(fault, 1, Integer::sum);
         if (fault.equals("disk:stall-leader")) {
@@ -192,7 +196,14 @@ class ScenarioGeneratorTest {
     }
     assertThat(runs)
         .containsKeys(
-            "disk:lost-writes", "reset", "slow", "partition", "pause", "compact", "defragment");
+            "disk:lost-writes",
+            "reset",
+            "slow",
+            "partition",
+            "pause",
+            "compact",
+            "defragment",
+            "final-restart");
     assertThat(runs.get("disk:stall-leader")).isBetween(1, DRAWS / 4);
     assertThat(runs.get("watch")).isGreaterThan(DRAWS / 2);
   }

@@ -9,12 +9,15 @@ import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.nemeses.plan.Trigger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,6 +44,25 @@ class RunSetupTest {
             prepared(Map.of(ClusterSettings.CLUSTER, cluster, FaultSettings.FAULTS, faults))
                 .links())
         .isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10s, 9600, 200", "100ms, 0, 50"})
+  void aFinalRestartEndsBeforeTheWorkload(String duration, long atMillis, long downMillis) {
+    RunRequest request =
+        prepared(
+            Map.of(
+                FaultSettings.FAULTS, "none",
+                FaultSettings.FINAL_RESTART, "yes",
+                LoadSettings.DURATION, duration));
+
+    assertThat(request.plan().steps())
+        .singleElement()
+        .satisfies(step -> {
+          assertThat(step.fault().spec()).hasToString("kill:all");
+          assertThat(step.trigger()).isEqualTo(new Trigger.At(Duration.ofMillis(atMillis)));
+          assertThat(step.duration()).hasMillis(downMillis);
+        });
   }
 
   @Test

@@ -108,18 +108,26 @@ public final class MaintenancePlan {
     if (nodes.size() != 1 || !(isFarBehind || random.nextInt(FOLLOWED_ONE_IN) == 0)) {
       return;
     }
-    FaultSpec spec = operations.get(random.nextInt(operations.size()));
+    if (isFarBehind) {
+      operations.forEach(spec -> addSeries(fault, spec, CATCH_UP_OPERATIONS));
+    } else {
+      addSeries(fault, operations.get(random.nextInt(operations.size())), 1);
+    }
+  }
+
+  /** Adds {@code count} operations in a row on the node of {@code fault}, after it has ended. */
+  private void addSeries(FaultStep fault, FaultSpec spec, int count) {
     if (!spec.equals(new FaultSpec(spec.kind(), Optional.empty()))) {
       return; // The user has chosen the operation's node.
     }
     String previous = fault.id();
-    for (int i = isFarBehind ? CATCH_UP_OPERATIONS : 1; i > 0; i--) {
+    for (int i = 0; i < count; i++) {
       Duration gap = Duration.ofMillis(random.nextInt(MAX_CATCH_UP_GAP_MILLIS));
       previous =
           add(
               new Trigger.After(new Trigger.FaultStopped(previous), gap),
               TIMEOUT,
-              new Fault(spec.kind(), Target.ONE, nodes));
+              new Fault(spec.kind(), Target.ONE, fault.fault().nodes()));
     }
   }
 

@@ -99,5 +99,11 @@ class MaintenancePlanTest {
             step.trigger() instanceof Trigger.After after
                 && after.event().equals(new Trigger.FaultStopped("f1")))
         .allMatch(step -> step.until().isEmpty());
+    assertThat(steps)
+        .filteredOn(step ->
+            step.trigger() instanceof Trigger.After after
+                && after.event().equals(new Trigger.FaultStopped("f1")))
+        .extracting(step -> step.fault().kind().word())
+        .containsExactly("compact", "backup");
   }
 }
