@@ -118,10 +118,17 @@ public final class StreamSocket extends NetworkSocket {
     return new StreamSocket(network, network.paths().ports(), owner, false);
   }
 
-  /** Returns the link to the peer's process or, while connecting, to the listener's process. */
+  /**
+   * Returns the link to the peer's process or, while connecting, to the listener's process. Without
+   * a listener, it is the link to the host that will refuse the connection, if that is known.
+   */
   private @Nullable Link link() {
     StreamSocket other = peer != null ? peer : listener();
-    return other == null ? null : LoopbackNetwork.link(owner(), other.owner());
+    if (other != null) {
+      return LoopbackNetwork.link(owner(), other.owner());
+    }
+    Host host = network.hostAt(Objects.requireNonNull(remote()).getAddress());
+    return host == null ? null : LoopbackNetwork.link(owner(), host::name);
   }
 
   /**

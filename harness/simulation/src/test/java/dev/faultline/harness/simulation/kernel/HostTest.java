@@ -8,6 +8,7 @@ import dev.faultline.harness.simulation.SimulatedNetwork;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,25 @@ class HostTest {
     listen("n1", ANY).close();
 
     assertThat(connect("n1", LOOPBACK, listen("n2", ANY))).isEqualTo("refused");
+  }
+
+  @Test
+  void aHostThatIsCutOffCannotRefuseAConnection() {
+    addHosts(false);
+    network.unplug("n2", true);
+    StreamSocket socket = socket("n1");
+    assertThat(socket.connect(at("10.0.0.2"))).isZero();
+    scheduler.after(
+        Duration.ofSeconds(1).toNanos(),
+        () -> {
+          assertThat(socket.isDialling()).isTrue();
+          network.unplug("n2", false);
+        });
+
+    scheduler.runUntilIdle();
+
+    assertThat(network.isUnplugged("n2")).isFalse();
+    assertThat(socket.finishConnecting()).isEqualTo(-Errno.ECONNREFUSED);
   }
 
   @Test
