@@ -1,0 +1,35 @@
+package dev.faultline.harness.system.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.YamlNode;
+import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** The built-in system {@code patroni}. Reading its file may download the JDBC driver. */
+class PatroniSystemIT {
+
+  @Test
+  void aNodeIsConfiguredWithAllOfEtcdAndStrictSynchronousMode() throws IOException {
+    SystemUnderTest patroni = BuiltInFixture.read("patroni");
+    List<String> nodes = patroni.roles(List.of()).nodes();
+    String text =
+        patroni
+            .files(FirstStart.nowhere(patroni, nodes, "db2"), SystemOptions.STANDARD)
+            .get("patroni.yml");
+
+    var settings =
+        (YamlNode.Mapping) YamlNode.parse(Path.of("patroni.yml"), Objects.requireNonNull(text));
+
+    assertThat(settings.required("name", "").value()).isEqualTo("db2");
+    assertThat(settings.within("etcd3", List.of()).list("hosts")).hasSize(3);
+    YamlNode.Mapping shared = settings.within("bootstrap", List.of()).within("dcs", List.of());
+    assertThat(shared.required("synchronous_mode_strict", "").value()).isEqualTo("true");
+  }
+}
