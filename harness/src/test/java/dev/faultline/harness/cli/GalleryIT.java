@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.harness.system.machine.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -70,6 +71,36 @@ class GalleryIT {
   void natsKeepsItsMessagesWhenServersAreKilled() {
     assumeTrue(Files.exists(Path.of("/usr/sbin/nats-server")), "NATS is not installed");
     assertValid("nats", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");
+  }
+
+  @Test
+  void consulIsLinearizableWhenItsLeaderIsKilled() {
+    assumeInstalled("consul");
+    assertValid("consul", "--faults=kill:leader", "--every=5s", "--for=3s", "--duration=8s");
+  }
+
+  @Test
+  void mongodbIsolatesSnapshotsAcrossElections() {
+    assumeInstalled("mongod");
+    assertValid("mongodb", "--workload=append", "--faults=step-up", "--every=4s", "--duration=8s");
+  }
+
+  @Test
+  void aValkeyClusterIsLinearizableAcrossManualFailovers() {
+    assumeInstalled("valkey-server");
+    assertValid("valkey-cluster", "--faults=failover", "--every=4s", "--duration=6s");
+  }
+
+  @Test
+  void patroniIsSerializable() throws IOException {
+    assumeInstalled("patroni");
+    assumeInstalled("etcd");
+    letOthersIn();
+    assertValid("patroni", "--faults=none", "--duration=8s");
+  }
+
+  private static void assumeInstalled(String program) {
+    assumeTrue(new Program(program, "").onPath().isPresent(), program + " is not installed");
   }
 
   /** Servers that refuse to run as root have to reach the run's directory. */
