@@ -7,6 +7,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.FaultlineCommand.GracefulExit;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Inspection;
+import dev.faultline.harness.run.ReplayCheck;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -96,6 +97,7 @@ final class InspectCommand extends FaultlineCommand {
       if (setup.request().needsPatchedJvm()) {
         return PatchedJvmCommand.run(spec);
       }
+      ReplayCheck.changedPrograms(directory, setup.request()).ifPresent(new RunOutput(err())::note);
       Path target = createTarget(directory, time);
       CompletableFuture<Void> end = new CompletableFuture<>();
       try (GracefulExit unused = new GracefulExit(() -> end.complete(null))) {

@@ -113,6 +113,7 @@ final class ShrinkCommand extends FaultlineCommand {
         !simulated ? "15m" : RunSetup.isSimulatedInProcess(finding.scenario()) ? "1m" : "5m";
     Duration most = read("--time-limit", time == null ? usual : time, HumanDuration::parse);
     RunOutput output = new RunOutput(err());
+    finding.changedPrograms().ifPresent(output::note);
     output.line("minimizing: " + finding.report().summary().reason());
     output.line("  " + finding.size());
     if (!simulated) {

@@ -90,6 +90,9 @@ public final class Explainer {
   public Explanation explain(StoredFinding stored, @Nullable Path shrinkInto)
       throws IOException, EnvironmentException {
     StoredFinding finding = stored;
+    if (stored.isSimulated()) {
+      stored.changedPrograms().ifPresent(notes::add);
+    }
     boolean isMinimized = Files.exists(stored.report().directory().story());
     if (shrinkInto != null && stored.isSimulated() && !isMinimized) {
       finding = shrink(stored, shrinkInto);
@@ -214,7 +217,7 @@ public final class Explainer {
     Optional<Long> divergence = replay.flatMap(Replay::divergenceNanos);
     divergence.ifPresent(nanos ->
         notes.add(
-            "The replay differs from the stored run at %s s, %s A run repeats only with the same builds of the system and of Faultline."
+            "The replay differs from the stored run at %s s, %s A run repeats only with the same builds of the system and of Faultline, and if the files and directories that the system reads are unchanged."
                 .formatted(NumberText.seconds(nanos), missing)));
     return divergence.isPresent() ? Optional.empty() : replay;
   }

@@ -39,7 +39,7 @@ final class LogAnalysis {
   /** How far a line's timestamp may lie after the violation, since a fault can shift clocks. */
   private static final long TOLERANCE_NANOS = 10_000_000;
 
-  /** The first line of a fatal error of Go, Rust, Java, Python, C or C++. */
+  /** The first line of a panic or uncaught exception of Go, Rust, Java, Python, C or C++. */
   private static final Pattern PANIC =
       Pattern.compile(
           "^(PANIC|FATAL)\\b|(^|\\s)(panic: |fatal error: )|panicked at |Exception in thread "

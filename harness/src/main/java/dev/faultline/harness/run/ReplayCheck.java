@@ -6,6 +6,7 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,9 +26,10 @@ public final class ReplayCheck {
   private ReplayCheck() {}
 
   /**
-   * Returns a warning if {@code request} has other programs than the stored run {@code original}.
+   * Returns a sentence that names the programs in which {@code request} differs from the stored run
+   * {@code original}; empty if they are the same, or if the run has no checksums.
    */
-  public static Optional<String> warning(RunDirectory original, RunRequest request)
+  public static Optional<String> changedPrograms(RunDirectory original, RunRequest request)
       throws IOException {
     ProgramChecksums recorded = ProgramChecksums.read(original);
     List<String> changed =
@@ -37,14 +39,23 @@ public final class ReplayCheck {
     if (changed.isEmpty()) {
       return Optional.empty();
     }
-    String directory = ShellCommand.portable(original.path());
     return Optional.of(
-        "%s was recorded with a different %s%s. The same seed can now give another run, so VALID does not show that a bug is fixed; use '%s'"
+        "%s was recorded with a different %s%s."
             .formatted(
-                directory,
+                ShellCommand.portable(original.path()),
                 Path.of(changed.getFirst()).getFileName(),
-                changed.size() > 1 ? " and " + (changed.size() - 1) + " more files" : "",
-                ShellCommand.of(List.of("confirm", directory))));
+                changed.size() > 1
+                    ? " and " + NumberText.count(changed.size() - 1, "more file")
+                    : ""));
+  }
+
+  private static Optional<String> warning(RunDirectory original, RunRequest request)
+      throws IOException {
+    String confirm = ShellCommand.of(List.of("confirm", ShellCommand.portable(original.path())));
+    return changedPrograms(original, request)
+        .map(changed ->
+            "%s The same seed can now give another run, so VALID does not show that a bug is fixed; use '%s'"
+                .formatted(changed, confirm));
   }
 
   /**

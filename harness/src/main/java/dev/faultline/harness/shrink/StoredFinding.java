@@ -4,6 +4,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Reanalysis;
+import dev.faultline.harness.run.ReplayCheck;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -11,7 +12,9 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.plan.FaultPlan;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** The finding of a stored run, with the configuration needed to run it again. */
 public record StoredFinding(RunReport report, Candidate candidate) {
@@ -42,6 +45,17 @@ public record StoredFinding(RunReport report, Candidate candidate) {
 
   public boolean isSimulated() {
     return scenario().cluster().kind() == ClusterKind.SIMULATED;
+  }
+
+  /** Returns a sentence that names the programs that have changed since the run, if any have. */
+  public Optional<String> changedPrograms() throws IOException {
+    if (!Files.exists(report.directory().checksums())) {
+      return Optional.empty();
+    }
+    try (PlannedRun planned = PlannedRun.of(candidate);
+        RunSetup setup = planned.prepare(Path.of(""))) {
+      return ReplayCheck.changedPrograms(report.directory(), setup.request());
+    }
   }
 
   /** Returns a matcher for the run's first violation. */

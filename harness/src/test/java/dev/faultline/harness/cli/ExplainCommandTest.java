@@ -11,9 +11,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Explains a run of the bundled server. {@link ExplainIT} does that for a Linux program. */
 class ExplainCommandTest {
@@ -95,6 +98,21 @@ class ExplainCommandTest {
     assertThat(explanation.branchPoints()).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"explain --no-shrink --time-limit=1ns", "shrink --time-limit=1ns", "inspect --at=0s"})
+  void everyCommandThatReplaysTheRunNamesAChangedProgram(String command) throws IOException {
+    Files.writeString(run.resolve("checksums.txt"), "0".repeat(64) + "  /opt/kv/server\n");
+
+    Ran ran =
+        run(
+            Stream.concat(Stream.of(command.split(" ")), Stream.of("latest", "--out=" + runs))
+                .toArray(String[]::new));
+
+    assertThat(ran.out() + ran.err())
+        .containsIgnoringWhitespaces("was recorded with a different server.");
+  }
+
   @Test
   void aRunOfRealProcessesGetsThePartsThatNeedNoReplay() throws IOException {
     editScenario("cluster: simulated", "cluster: process");
@@ -109,7 +127,7 @@ class ExplainCommandTest {
     assertThat(explained.out())
         .containsIgnoringWhitespaces(
             "A run of real processes cannot be replayed",
-            "n2 reported a fatal error: panic: the log is too short log.go:12")
+            "n2 logged a panic or an uncaught exception: panic: the log is too short log.go:12")
         .doesNotContain("Messages");
   }
 }

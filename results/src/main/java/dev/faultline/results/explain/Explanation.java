@@ -179,7 +179,7 @@ public record Explanation(
       List<DistinctiveLine> distinctive,
       List<LogLine> recent) {}
 
-  /** A panic or fatal error, with the stack trace that follows it. */
+  /** A panic or uncaught exception, with the stack trace that follows it. */
   public record Panic(String node, List<String> lines) {}
 
   /** A log line. {@code nanos} is null if the log has no timestamps. */

@@ -297,7 +297,7 @@ public final class ExplanationText {
     }
     heading("Logs");
     for (Panic panic : logs.panics()) {
-      lines.add("  " + panic.node() + " reported a fatal error:");
+      lines.add("  " + panic.node() + " logged a panic or an uncaught exception:");
       for (String line : panic.lines()) {
         excerpt(line.isEmpty() || line.charAt(0) > ' ' ? "    " : "      ", line);
       }

@@ -155,7 +155,7 @@ const codeSection = ({ stacks, callTrees }) => stacks.length + callTrees.length 
 
 const relevantLogSection = ({ panics, distinctive, recent, failingRuns, passingRuns }) => panics.length + distinctive.length + recent.length > 0 &&
   section("relevant-logs", "Relevant log lines", "",
-    panics.map(({ node, lines }) => [$("h3", {}, `${node} reported a fatal error`), $("pre", {}, lines.join("\n"))]),
+    panics.map(({ node, lines }) => [$("h3", {}, `${node} logged a panic or an uncaught exception`), $("pre", {}, lines.join("\n"))]),
     distinctive.length > 0 && [$("h3", {}, "Lines that are typical of failures"),
       eventList(distinctive.map(each => logRow(each.line, `[${each.failingRuns} of ${failingRuns} failing, ${each.passingRuns} of ${passingRuns} passing runs] `)))],
     recent.length > 0 && [$("h3", {}, "The last lines before the violation"), eventList(recent.map(line => logRow(line)))]);
