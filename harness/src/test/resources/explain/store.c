@@ -57,12 +57,18 @@ static void handle_get(int fd, const char *key) {
   respond(fd, *value ? 200 : 404, value);
 }
 
+static void count_request(void) {
+  static int requests;
+  requests++;
+}
+
 static int serve(int fd) {
   char request[2048] = "", key[64], value[64];
   if (read(fd, request, sizeof request - 1) <= 0) return 0;
   if (sscanf(request, "PUT /%63[^?]?%63s", key, value) == 2) handle_put(fd, key, value);
   else if (sscanf(request, "GET /%63s", key) == 1) handle_get(fd, key);
   else respond(fd, 400, "");
+  count_request();
   return 1;
 }
 

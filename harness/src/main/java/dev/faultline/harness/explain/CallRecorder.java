@@ -14,7 +14,9 @@ import dev.faultline.results.explain.Explanation.Stack;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -38,8 +40,11 @@ final class CallRecorder implements Tracer {
   private final CompletableFuture<Boolean> done = new CompletableFuture<>();
   private final List<TraceEvent.FunctionEntered> calls = new ArrayList<>();
 
-  /** The windows that ended with a message, as in the first replay. */
-  private final List<CallWindow> confirmed = new ArrayList<>();
+  /**
+   * For each window that ended with a message, as in the first replay, the number of calls before
+   * that message. The calls right after it have the same time, but did not lead to it.
+   */
+  private final Map<CallWindow, Integer> callsBeforeResponse = new LinkedHashMap<>();
 
   private CallRecorder(List<CallWindow> windows) {
     this.windows = windows;
@@ -84,8 +89,8 @@ final class CallRecorder implements Tracer {
   private List<String> tree(CallWindow window, SourceLines lines) {
     List<TraceEvent.FunctionEntered> within =
         calls.stream()
-            .filter(
-                call -> confirmed.contains(window) && window.contains(call.node(), call.nanos()))
+            .limit(callsBeforeResponse.getOrDefault(window, 0))
+            .filter(call -> window.contains(call.node(), call.nanos()))
             .toList();
     // One lookup for all frames is much faster than one per stack.
     var unused = lines.resolve(within.stream().flatMap(call -> call.stack().stream()).toList());
@@ -111,7 +116,7 @@ final class CallRecorder implements Tracer {
     } else if (event instanceof TraceEvent.SegmentSent) {
       windows.stream()
           .filter(window -> window.node().equals(event.node()) && window.toNanos() == event.nanos())
-          .forEach(confirmed::add);
+          .forEach(window -> callsBeforeResponse.put(window, calls.size()));
     }
     if (event.nanos() > lastNanos) {
       done.complete(true);

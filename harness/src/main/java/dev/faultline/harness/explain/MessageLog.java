@@ -33,10 +33,17 @@ final class MessageLog {
    * A message with the details that are not stored.
    *
    * @param order the position in the capture at which it was sent
-   * @param exchange identifies a request and its response; negative if that is unknown
+   * @param exchange identifies a request and its response, with the connection's number in the
+   *     upper half. In an unknown protocol, it is that number negated.
    * @param stack the stack of the thread that sent its last byte; empty if it is unknown
    */
-  record Item(Message message, int order, long exchange, List<StackFrame> stack) {}
+  record Item(Message message, int order, long exchange, List<StackFrame> stack) {
+
+    /** Returns the number of its connection, which {@code exchange} includes. */
+    int connection() {
+      return (int) (exchange < 0 ? -exchange : exchange >> Integer.SIZE);
+    }
+  }
 
   private final List<Item> items = new ArrayList<>();
 

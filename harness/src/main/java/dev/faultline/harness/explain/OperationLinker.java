@@ -1,5 +1,7 @@
 package dev.faultline.harness.explain;
 
+import com.google.common.collect.MultimapBuilder;
+import com.google.common.collect.SetMultimap;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.results.OperationText;
@@ -13,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -25,15 +28,24 @@ import org.jspecify.annotations.Nullable;
  *       with its node whose response arrived last before its completion.
  *   <li>An operation that was redirected, or got no response, also gets the first request to its
  *       node after its invocation.
+ *   <li>An operation can take several round trips, such as a read and a conditional write. If no
+ *       concurrent operation uses its connection, it gets the other exchanges on that connection.
  * </ol>
  *
- * <p>If some of the candidates mention the operation's key, the others are ignored.
+ * <p>If some of the candidates mention the operation's key, the others are ignored. In an unknown
+ * protocol, a request such as a commit need not repeat the key, so it is enough that another request
+ * on its connection does.
  */
 final class OperationLinker {
 
   /** A request of a client with its responses. The messages are given by their indexes. */
   private static final class Exchange {
     final Message request;
+    final int connection;
+
+    /** Whether its protocol is known. */
+    final boolean isDecoded;
+
     final List<Integer> messages = new ArrayList<>();
 
     /** When each part of the response arrived. */
@@ -41,8 +53,10 @@ final class OperationLinker {
 
     boolean isTaken;
 
-    Exchange(Message request) {
-      this.request = request;
+    Exchange(MessageLog.Item request) {
+      this.request = request.message();
+      this.connection = request.connection();
+      this.isDecoded = request.exchange() >= 0;
     }
 
     /** Returns the last arrival of a response up to {@code nanos}, or the smallest long. */
@@ -55,6 +69,10 @@ final class OperationLinker {
 
   /** The exchanges, by the time at which their requests were sent. */
   private final NavigableMap<Long, List<Exchange>> exchanges = new TreeMap<>();
+
+  /** The invocations that have been given an exchange, in order, by its connection. */
+  private final SetMultimap<Integer, Integer> users =
+      MultimapBuilder.treeKeys().treeSetValues().build();
 
   private final Integer[] operations;
 
@@ -73,7 +91,7 @@ final class OperationLinker {
       boolean isRequest = message.from().equals(Message.CLIENT);
       // In an unknown protocol, a request after a response begins the next exchange.
       if (isRequest && (exchange == null || (key < 0 && !exchange.responseNanos.isEmpty()))) {
-        exchange = new Exchange(message);
+        exchange = new Exchange(items.get(i));
         open.put(key, exchange);
         exchanges.computeIfAbsent(message.sentNanos(), unused -> new ArrayList<>()).add(exchange);
       }
@@ -102,7 +120,30 @@ final class OperationLinker {
           .findFirst()
           .ifPresent(exchange -> take(exchange, invocation));
     }
+    for (int connection : List.copyOf(users.keySet())) {
+      linkOtherRoundTrips(connection);
+    }
     return operations;
+  }
+
+  /** Gives each operation that had {@code connection} to itself the exchanges that it made on it. */
+  private void linkOtherRoundTrips(int connection) {
+    List<Integer> invocations = List.copyOf(users.get(connection));
+    long busyUntilNanos = Long.MIN_VALUE;
+    for (int i = 0; i < invocations.size(); i++) {
+      int invocation = invocations.get(i);
+      boolean isAlone =
+          busyUntilNanos <= history.timeNanos(invocation)
+              && (i + 1 == invocations.size()
+                  || endNanos(invocation) <= history.timeNanos(invocations.get(i + 1)));
+      if (isAlone) {
+        unassignedDuring(invocation).stream()
+            .filter(exchange -> exchange.connection == connection)
+            .filter(exchange -> !exchange.isDecoded || mentionsKey(invocation).test(exchange))
+            .forEach(exchange -> take(exchange, invocation));
+      }
+      busyUntilNanos = Math.max(busyUntilNanos, endNanos(invocation));
+    }
   }
 
   /** Links the last response, and returns whether it came from the node that was asked first. */
@@ -127,25 +168,51 @@ final class OperationLinker {
 
   /** Returns the unassigned exchanges with {@code node} that began during an operation. */
   private List<Exchange> candidates(int invocation, @Nullable String node) {
-    int completion = history.counterpart(invocation);
-    long endNanos = completion < 0 ? Long.MAX_VALUE : history.timeNanos(completion);
     List<Exchange> all =
-        exchanges.subMap(history.timeNanos(invocation), true, endNanos, true).values().stream()
-            .flatMap(List::stream)
-            .filter(exchange -> !exchange.isTaken && exchange.request.to().equals(node))
+        unassignedDuring(invocation).stream()
+            .filter(exchange -> exchange.request.to().equals(node))
             .toList();
+    Predicate<Exchange> mentionsKey = mentionsKey(invocation);
+    List<Integer> connections =
+        all.stream().filter(mentionsKey).map(exchange -> exchange.connection).toList();
+    List<Exchange> mentioning =
+        all.stream()
+            .filter(exchange ->
+                exchange.isDecoded
+                    ? mentionsKey.test(exchange)
+                    : connections.contains(exchange.connection))
+            .toList();
+    return mentioning.isEmpty() ? all : mentioning;
+  }
+
+  private List<Exchange> unassignedDuring(int invocation) {
+    return exchanges
+        .subMap(history.timeNanos(invocation), true, endNanos(invocation), true)
+        .values()
+        .stream()
+        .flatMap(List::stream)
+        .filter(exchange -> !exchange.isTaken)
+        .toList();
+  }
+
+  private long endNanos(int invocation) {
+    int completion = history.counterpart(invocation);
+    return completion < 0 ? Long.MAX_VALUE : history.timeNanos(completion);
+  }
+
+  /** Returns a test of whether a request names the operation's key. Without a key, all do. */
+  private Predicate<Exchange> mentionsKey(int invocation) {
     String key = history.key(invocation);
     if (key == null) {
-      return all;
+      return exchange -> true;
     }
     Pattern mention = Pattern.compile(Pattern.quote(key) + "(?!\\d)");
-    List<Exchange> mentioning =
-        all.stream().filter(exchange -> mention.matcher(exchange.request.text()).find()).toList();
-    return mentioning.isEmpty() ? all : mentioning;
+    return exchange -> mention.matcher(exchange.request.text()).find();
   }
 
   private void take(Exchange exchange, int invocation) {
     exchange.isTaken = true;
+    users.put(exchange.connection, invocation);
     exchange.messages.forEach(index -> operations[index] = history.place(invocation));
   }
 }

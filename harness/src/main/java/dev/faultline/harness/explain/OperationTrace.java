@@ -13,7 +13,9 @@ import java.util.function.Function;
  * What a node did between reading the request of an operation and sending the response. The node
  * may have done some of it for other requests, but what is absent was not done for this one.
  *
- * @param request the last request of the operation to the node that responded
+ * @param request the first request of the operation to the node that responded
+ * @param response the last response to the operation
+ * @param responses how many responses that node sent for the operation
  * @param sent the messages that the node sent to other nodes meanwhile
  * @param read the messages from other nodes that it read meanwhile
  * @param lastHeard the last message from another node that it read before the request
@@ -23,6 +25,7 @@ import java.util.function.Function;
 record OperationTrace(
     Message request,
     Message response,
+    int responses,
     List<Message> sent,
     List<Message> read,
     Optional<Message> lastHeard,
@@ -45,11 +48,11 @@ record OperationTrace(
         own.stream()
             .filter(each -> each.to().equals(answer.from()))
             .findFirst()
-            .map(request -> of(request, answer, messages, log, disk)));
+            .map(request -> of(request, answer, own, messages, log, disk)));
   }
 
   private static OperationTrace of(
-      Message request, Message response, List<Message> messages, MessageLog log, DiskLog disk) {
+      Message request, Message response, List<Message> own, List<Message> messages, MessageLog log, DiskLog disk) {
     String node = response.from();
     long fromNanos = readNanos(request);
     long toNanos = response.sentNanos();
@@ -78,6 +81,7 @@ record OperationTrace(
     return new OperationTrace(
         request,
         response,
+        (int) own.stream().filter(each -> each.from().equals(node)).count(),
         sent,
         read,
         Optional.ofNullable(lastHeard),
@@ -108,9 +112,12 @@ record OperationTrace(
    */
   List<String> observations(boolean hasPeers, boolean hasDiskLog) {
     List<String> sentences = new ArrayList<>();
+    String elapsed = duration(response.sentNanos() - readNanos(request));
     sentences.add(
-        "%s responded %s after it read the request."
-            .formatted(node(), duration(response.sentNanos() - readNanos(request))));
+        responses == 1
+            ? "%s responded %s after it read the request.".formatted(node(), elapsed)
+            : "%s sent the last of %d responses %s after it read the first request."
+                .formatted(node(), responses, elapsed));
     if (hasPeers) {
       sentences.add(
           sent.isEmpty() && read.isEmpty()

@@ -28,6 +28,7 @@ final class TraceAnalysis {
   private static final int MAX_MESSAGES = 30;
   private static final int MAX_OPERATIONS = 6;
   private static final int MAX_PER_OPERATION = 6;
+  private static final int MAX_CLIENT_MESSAGES = 10;
   private static final int MAX_FAULTY_DELIVERIES = 5;
   private static final int MAX_DISK_CALLS = 10;
   private static final int MAX_POWER_LOSSES = 3;
@@ -161,9 +162,9 @@ final class TraceAnalysis {
         interval.reversed().stream().filter(Message::connectsNodes).toList();
     List<Message> ranked = new ArrayList<>();
     for (int operation : evidence) {
-      interval.stream()
+      interval.reversed().stream()
           .filter(each -> Objects.equals(each.operation(), operation))
-          .limit(MAX_PER_OPERATION)
+          .limit(MAX_CLIENT_MESSAGES)
           .forEach(ranked::add);
     }
     for (OperationTrace trace : operations.values()) {

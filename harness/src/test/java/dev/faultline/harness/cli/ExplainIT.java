@@ -110,6 +110,13 @@ class ExplainIT {
   }
 
   @Test
+  void callTreesEndAtTheResponse() {
+    assertThat(Objects.requireNonNull(explanation.trace()).callTrees())
+        .isNotEmpty()
+        .allSatisfy(tree -> assertThat(tree.frames().getLast()).contains("respond"));
+  }
+
+  @Test
   void tsharkReadsEveryRequestInTheCapture() throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/tshark")), "tshark is not installed");
     String pcap = run.resolve("messages.pcap").toString();
