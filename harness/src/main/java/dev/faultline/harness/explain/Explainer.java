@@ -263,7 +263,7 @@ public final class Explainer {
       throws IOException {
     progress.accept("removing faults one at a time, and branching from several times");
     lastProgressNanos = System.nanoTime();
-    Experiments experiments = new Experiments(replay, matcher, logs);
+    Experiments experiments = new Experiments(replay.withoutLateFaults(), matcher, logs);
     if (experiments.hasNoSuspects()) {
       notes.add("No fault precedes the violation, so none is necessary.");
     }

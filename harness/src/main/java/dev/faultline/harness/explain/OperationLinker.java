@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>If some of the candidates mention the operation's key, the others are ignored. In an unknown
- * protocol, a request such as a commit need not repeat the key, so it is enough that another request
- * on its connection does.
+ * protocol, a request such as a commit need not repeat the key, so it is enough that another
+ * request on its connection does.
  */
 final class OperationLinker {
 
@@ -126,7 +126,9 @@ final class OperationLinker {
     return operations;
   }
 
-  /** Gives each operation that had {@code connection} to itself the exchanges that it made on it. */
+  /**
+   * Gives each operation that had {@code connection} to itself the exchanges that it made on it.
+   */
   private void linkOtherRoundTrips(int connection) {
     List<Integer> invocations = List.copyOf(users.get(connection));
     long busyUntilNanos = Long.MIN_VALUE;

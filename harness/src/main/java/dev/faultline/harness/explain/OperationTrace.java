@@ -52,7 +52,12 @@ record OperationTrace(
   }
 
   private static OperationTrace of(
-      Message request, Message response, List<Message> own, List<Message> messages, MessageLog log, DiskLog disk) {
+      Message request,
+      Message response,
+      List<Message> own,
+      List<Message> messages,
+      MessageLog log,
+      DiskLog disk) {
     String node = response.from();
     long fromNanos = readNanos(request);
     long toNanos = response.sentNanos();

@@ -123,6 +123,18 @@ record Replay(
     return Optional.empty();
   }
 
+  /**
+   * Returns a copy whose candidate lacks the faults that began after the violation. In a variation
+   * of the run, such a fault could cause the same violation, and make an earlier one look
+   * unnecessary.
+   */
+  Replay withoutLateFaults() {
+    Candidate earlier =
+        candidate.withoutStepsInSameSetup(
+            candidate.stepsAfter(violation.history(), violation.lastEvent()));
+    return new Replay(earlier, violation, history, platform, offsetNanos, capture, nodes);
+  }
+
   /** Returns the simulator's time at which the workload and the faults begin. */
   long mainPhaseNanos() {
     return offsetNanos

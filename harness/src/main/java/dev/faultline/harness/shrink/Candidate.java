@@ -1,5 +1,8 @@
 package dev.faultline.harness.shrink;
 
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.checkers.history.History;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -35,6 +38,16 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
 
   Candidate with(FaultPlan other) {
     return new Candidate(options, other);
+  }
+
+  /** Returns the ids of the steps that had not begun at the index {@code event} of a run. */
+  public List<String> stepsAfter(History history, int event) {
+    List<String> begun =
+        FaultWindows.of(history).windows().stream()
+            .filter(fault -> fault.startEvent() <= event)
+            .map(FaultWindow::id)
+            .toList();
+    return plan.steps().stream().map(FaultStep::id).filter(id -> !begun.contains(id)).toList();
   }
 
   /** Returns a copy without the steps named {@code ids}, and without those that wait for them. */

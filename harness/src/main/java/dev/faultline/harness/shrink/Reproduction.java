@@ -1,7 +1,6 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
@@ -88,15 +87,6 @@ record Reproduction(
 
   /** Returns the ids of the plan's steps that had not begun when the violation was complete. */
   List<String> lateSteps() {
-    int last = lastEvent();
-    List<String> begun =
-        FaultWindows.of(history).windows().stream()
-            .filter(fault -> fault.startEvent() <= last)
-            .map(FaultWindow::id)
-            .toList();
-    return candidate.plan().steps().stream()
-        .map(FaultStep::id)
-        .filter(id -> !begun.contains(id))
-        .toList();
+    return candidate.stepsAfter(history, lastEvent());
   }
 }

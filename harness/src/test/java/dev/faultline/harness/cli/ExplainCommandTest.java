@@ -100,7 +100,11 @@ class ExplainCommandTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"explain --no-shrink --time-limit=1ns", "shrink --time-limit=1ns", "inspect --at=0s"})
+      strings = {
+        "explain --no-shrink --time-limit=1ns",
+        "shrink --time-limit=1ns",
+        "inspect --at=0s"
+      })
   void everyCommandThatReplaysTheRunNamesAChangedProgram(String command) throws IOException {
     Files.writeString(run.resolve("checksums.txt"), "0".repeat(64) + "  /opt/kv/server\n");
 

@@ -27,7 +27,8 @@ class ExplainIT {
       """
       {"version": 1, "steps": [
         {"id": "pause", "at": "50ms", "for": "20ms", "fault": "pause:one", "nodes": ["n1"]},
-        {"id": "power", "at": "300ms", "for": "20ms", "fault": "disk:lost-writes", "nodes": ["n1"]}]}
+        {"id": "power", "at": "300ms", "for": "20ms", "fault": "disk:lost-writes", "nodes": ["n1"]},
+        {"id": "late", "at": "900ms", "for": "20ms", "fault": "disk:lost-writes", "nodes": ["n1"]}]}
       """;
 
   @TempDir static Path directory;
@@ -49,7 +50,7 @@ class ExplainIT {
     execute(List.of("cc", "-g", "-o", "store", "store.c"));
     assertThat(
             faultline(
-                "run --system=store.yaml --cluster=simulated --plan=plan.json --duration=500ms"
+                "run --system=store.yaml --cluster=simulated --plan=plan.json --duration=1s"
                     + " --rate=50 --seed=1 --progress=none --without=loss,delay,power-loss"))
         .contains("INVALID");
     screen = faultline("explain latest --no-shrink --time-limit=20m");
@@ -73,7 +74,7 @@ class ExplainIT {
   }
 
   @Test
-  void onlyThePowerLossAndItsLostWriteAreNecessary() {
+  void onlyTheFirstPowerLossAndItsLostWriteAreNecessary() {
     assertThat(explanation.causes())
         .map(cause -> cause.conclusion() + ": " + cause.fault().replaceFirst(" at [\\d.]+ s.*", ""))
         .containsExactly(

@@ -28,7 +28,8 @@ class OperationLinkerTest {
   private void operation(int process, String key, long from, long to) {
     String event =
         """
-        "time":%d,"process":%d,"type":"%s","f":"write","key":"%s","value":1,"node":"n1"}""";
+        "time":%d,"process":%d,"type":"%s","f":"write","key":"%s","value":1,"node":"n1"}\
+        """;
     events.put(from, event.formatted(from * MILLI, process, "invoke", key));
     events.put(to, event.formatted(to * MILLI, process, "ok", key));
   }
