@@ -77,6 +77,21 @@ class ConformanceIT {
     assertConforms(compile(name));
   }
 
+  /** Not compared with the kernel, because the first process of a container may not reap. */
+  @Test
+  void anOrphanDisappearsWhenItExits() throws IOException {
+    String script =
+        """
+        orphan=$(sleep 2 >/dev/null & echo $!)
+        kill -0 $orphan && echo running
+        sleep 3
+        kill -0 $orphan 2>/dev/null || echo gone
+        """;
+
+    assertThat(OneProgram.run(folder, 1, "/bin/sh", "-c", script).output())
+        .isEqualTo("running\ngone\n");
+  }
+
   @Test
   void theFastPathForGoMatchesTheKernel() throws IOException, InterruptedException {
     Path program = compileGo("fastpath");

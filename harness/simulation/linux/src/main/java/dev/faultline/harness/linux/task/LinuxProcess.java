@@ -321,9 +321,12 @@ public final class LinuxProcess {
     return status;
   }
 
-  /** Returns whether the exited process has been waited for, or was reaped by the kernel. */
+  /**
+   * Returns whether the exited process has been waited for, or was reaped by the kernel. An orphan
+   * is reaped at once, as init(1) would do.
+   */
   public boolean isReaped() {
-    return isReaped;
+    return isReaped || (hasExited && parent() == null);
   }
 
   public void markReaped() {
