@@ -6,7 +6,11 @@ options:
   ttl: 20  # seconds until the leader lock expires; Patroni's documented minimum
   rewind: true  # whether a former primary rejoins with pg_rewind, or copies the new primary
 roles:
-  etcd: {system: etcd, count: 3}
+  etcd:
+    system: etcd
+    count: 3
+    setup:
+      - {do: [./wait-for-etcd.sh, "{client}"], on: all}
   db:
     count: 3
     after: [etcd]
@@ -24,6 +28,7 @@ roles:
           use_proxies: true  # use only these addresses, so that network faults apply
         bootstrap:
           initdb: [no-locale, {{encoding: UTF8}}, {{auth: trust}}]
+          pg_hba: [{other-clients:"host replication replicator HOST/32 trust"}]
           dcs:
             ttl: {ttl}
             loop_wait: 2
@@ -50,9 +55,9 @@ run:
   concurrency: 18
   rate: 60
   faults: [kill, pause, partition]
-  every: 40s
-  for: 25s  # longer than the leader lock lasts
-  duration: 80s
+  every: 45s
+  for: 30s  # mostly longer than the leader lock lasts
+  duration: 90s
   start-timeout: 3m
   recovery: 2m
 
