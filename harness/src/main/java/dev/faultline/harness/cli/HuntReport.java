@@ -157,16 +157,20 @@ record HuntReport(
       again.forEach(line -> printLabelled("reproduce", line));
       directory.ifPresent(path -> printLabelled("directory", path));
     }
+    // The run's own headline may be about an accepted or already reported violation.
+    boolean isHeadline =
+        checked.stream()
+            .flatMap(run -> FindingKind.allIn(run.results()).stream().limit(1))
+            .allMatch(first -> first.toString().equals(finding.kind()));
+    if (!isHeadline) {
+      printLabelled("listed as", finding.summary());
+    }
     if (finding.runs() > 1) {
       String more = NumberText.count(finding.runs() - 1, "more run");
       printLabelled("similar", finding.others().isEmpty() ? more : more + "; see " + others());
     }
     finding.ids().forEach((id, workload) -> printLabelled("id", id + " (" + workload + ")"));
-    // The run's own headline may be about an accepted violation.
-    boolean isHeadline =
-        checked.stream()
-            .flatMap(run -> FindingKind.allIn(run.results()).stream().limit(1))
-            .allMatch(first -> first.toString().equals(finding.kind()));
+
     return new HuntSummary.Finding(
         verdict,
         finding.kind(),
