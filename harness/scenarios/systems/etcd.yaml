@@ -65,9 +65,10 @@ variants: # hunts choose one value of each; small limits make rare code paths co
   --pre-vote: [true, false]
 variant-probe: [--version] # 'etcd FLAG --version' fails if this version lacks the flag
 
-snapshot-after: # a follower that misses this many writes needs a snapshot
-  - {writes: 100, arguments: [--snapshot-count=20, --snapshot-catchup-entries=10]}
-  - {writes: 100, arguments: [--snapshot-count=20, --experimental-snapshot-catchup-entries=10]}
+# A follower that misses this many writes needs a snapshot. The first 512 are in flight, and arrive after a partition.
+snapshot-after:
+  - {writes: 600, arguments: [--snapshot-count=20, --snapshot-catchup-entries=10]}
+  - {writes: 600, arguments: [--snapshot-count=20, --experimental-snapshot-catchup-entries=10]}
   - {writes: 5300, arguments: [--snapshot-count=200]} # before 3.5.14, a leader always keeps 5,000 entries
 
 maintenance:
