@@ -30,6 +30,7 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
+import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -334,6 +335,8 @@ record BreakableCluster(
             asked.until().map(drawn.plan()::withEnd).orElse(drawn.plan()),
             maintenance,
             settings,
+            simulator.filter(Simulator::runsPrograms).isPresent()
+                && supported.includes(new FaultSpec(StandardFault.DISK, DiskShape.SLOW)),
             scenario.seed().fork("maintenance").random());
     List<FaultStep> steps = new ArrayList<>(plan.steps());
     for (int i = 0; i < asked.failpoints().size(); i++) {

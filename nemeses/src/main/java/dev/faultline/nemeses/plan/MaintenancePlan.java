@@ -1,5 +1,7 @@
 package dev.faultline.nemeses.plan;
 
+import dev.faultline.nemeses.ClockState;
+import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultGenerator;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -29,10 +31,11 @@ public final class MaintenancePlan {
   private static final int MAX_CRASH_DELAY_MILLIS = 250;
   private static final Duration DOWNTIME = Duration.ofMillis(200);
 
-  /** The number of operations in a row on a node that is far behind, and their longest gap. */
-  private static final int CATCH_UP_OPERATIONS = 8;
+  /** The longest time from the end of a fault to an operation on its node. */
+  private static final int MAX_CATCH_UP_GAP_MILLIS = 200;
 
-  private static final int MAX_CATCH_UP_GAP_MILLIS = 80;
+  private static final Duration SLOW_SYNC = Duration.ofMillis(120);
+  private static final Duration SLOW_CATCH_UP = Duration.ofMillis(1500);
 
   /** One in this many faults of a fixed duration is followed by an operation. */
   private static final int FOLLOWED_ONE_IN = 4;
@@ -44,14 +47,17 @@ public final class MaintenancePlan {
   private final List<FaultSpec> operations;
   private final List<FaultStep> faults;
   private final FaultGenerator generator;
+  private final boolean maySlowDisks;
   private final List<FaultStep> added = new ArrayList<>();
 
   private MaintenancePlan(
       FaultPlan plan,
       List<FaultSpec> operations,
       PlanGenerator.Settings settings,
+      boolean maySlowDisks,
       RandomGenerator random) {
     this.random = random;
+    this.maySlowDisks = maySlowDisks;
     this.settings = settings;
     this.operations = operations;
     this.faults = plan.steps();
@@ -63,17 +69,22 @@ public final class MaintenancePlan {
    * give the same steps.
    *
    * @param settings the settings from which {@code plan} was generated
+   * @param maySlowDisks whether to slow the disk of a node that catches up from far behind. An
+   *     operation and the installation of a snapshot otherwise take milliseconds, and seldom
+   *     overlap
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support an operation
    */
   public static FaultPlan addTo(
       FaultPlan plan,
       List<FaultSpec> operations,
       PlanGenerator.Settings settings,
+      boolean maySlowDisks,
       RandomGenerator random) {
     if (operations.isEmpty()) {
       return plan;
     }
-    MaintenancePlan maintenance = new MaintenancePlan(plan, operations, settings, random);
+    MaintenancePlan maintenance =
+        new MaintenancePlan(plan, operations, settings, maySlowDisks, random);
     maintenance.addAtRandomTimes();
     plan.steps().forEach(maintenance::addAfter);
     List<FaultStep> steps = new ArrayList<>(plan.steps());
@@ -108,26 +119,27 @@ public final class MaintenancePlan {
     if (nodes.size() != 1 || !(isFarBehind || random.nextInt(FOLLOWED_ONE_IN) == 0)) {
       return;
     }
-    if (isFarBehind) {
-      operations.forEach(spec -> addSeries(fault, spec, CATCH_UP_OPERATIONS));
-    } else {
-      addSeries(fault, operations.get(random.nextInt(operations.size())), 1);
+    if (isFarBehind && maySlowDisks) {
+      add(
+          new Trigger.After(new Trigger.FaultStopped(fault.id()), Duration.ZERO),
+          SLOW_CATCH_UP,
+          new Fault(
+              StandardFault.DISK,
+              DiskShape.SLOW,
+              nodes,
+              LinkState.slow(SLOW_SYNC, Duration.ZERO),
+              ClockState.RIGHT));
     }
-  }
-
-  /** Adds {@code count} operations in a row on the node of {@code fault}, after it has ended. */
-  private void addSeries(FaultStep fault, FaultSpec spec, int count) {
-    if (!spec.equals(new FaultSpec(spec.kind(), Optional.empty()))) {
-      return; // The user has chosen the operation's node.
-    }
-    String previous = fault.id();
-    for (int i = 0; i < count; i++) {
-      Duration gap = Duration.ofMillis(random.nextInt(MAX_CATCH_UP_GAP_MILLIS));
-      previous =
-          add(
-              new Trigger.After(new Trigger.FaultStopped(previous), gap),
-              TIMEOUT,
-              new Fault(spec.kind(), Target.ONE, fault.fault().nodes()));
+    // Each runs only once, since a second run could repair the damage of the first.
+    for (FaultSpec spec :
+        isFarBehind ? operations : List.of(operations.get(random.nextInt(operations.size())))) {
+      if (spec.equals(new FaultSpec(spec.kind(), Optional.empty()))) { // Else its node is given.
+        Duration gap = Duration.ofMillis(random.nextInt(MAX_CATCH_UP_GAP_MILLIS));
+        add(
+            new Trigger.After(new Trigger.FaultStopped(fault.id()), gap),
+            TIMEOUT,
+            new Fault(spec.kind(), Target.ONE, nodes));
+      }
     }
   }
 
@@ -176,9 +188,7 @@ public final class MaintenancePlan {
                 && time.compareTo(start.plus(step.duration()).plus(DOWNTIME)) <= 0);
   }
 
-  private String add(Trigger trigger, Duration duration, Fault fault) {
-    String id = "m" + (added.size() + 1);
-    added.add(new FaultStep(id, trigger, duration, fault));
-    return id;
+  private void add(Trigger trigger, Duration duration, Fault fault) {
+    added.add(new FaultStep("m" + (added.size() + 1), trigger, duration, fault));
   }
 }

@@ -51,6 +51,7 @@ class MaintenancePlanTest {
             faults,
             List.of(FaultSpec.parse("compact"), FaultSpec.parse("backup")),
             settings,
+            true,
             new SplittableRandom(seed));
     all.check(NODES, SUPPORTED);
     assertThat(all.steps()).startsWith(faults.steps().toArray(FaultStep[]::new));
@@ -104,6 +105,6 @@ class MaintenancePlanTest {
             step.trigger() instanceof Trigger.After after
                 && after.event().equals(new Trigger.FaultStopped("f1")))
         .extracting(step -> step.fault().kind().word())
-        .containsExactly("compact", "backup");
+        .containsExactly("disk", "compact", "backup");
   }
 }
