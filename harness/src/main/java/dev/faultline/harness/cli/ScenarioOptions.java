@@ -41,7 +41,7 @@ final class ScenarioOptions {
   private static final Map<String, List<ScenarioKey<?>>> LEFT_OUT =
       ImmutableMap.of(
           "run", List.of(),
-          "hunt", List.of(ClusterSettings.LINKS, ClusterSettings.TLS),
+          "hunt", List.of(ClusterSettings.LINKS),
           "compare",
               List.of(
                   ClusterSettings.SYSTEM,

@@ -111,7 +111,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
       Path runs,
       List<String> again,
       boolean hasClientsOfOurs) {
-    Optional<RunCertificates> certificates = certificates(named);
+    Optional<RunCertificates> certificates = certificates(named, loaded.system());
     SystemUnderTest system = loaded.speaking(certificates);
     WorkloadCatalog.Chosen chosen = loaded.workloads().choose(named);
     Scenario scenario = chosen.scenario();
@@ -188,15 +188,20 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
                     + " has no system file that defines 'rules'; choose another workload"));
   }
 
-  private static Optional<RunCertificates> certificates(Scenario scenario) {
+  private static Optional<RunCertificates> certificates(Scenario scenario, SystemUnderTest system) {
     if (!scenario.cluster().tls()) {
       return Optional.empty();
     }
-    if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
-      throw new UserError(
-          "tls", "TLS is not available in simulation; use --cluster process or docker");
+    if (scenario.cluster().kind() != ClusterKind.SIMULATED) {
+      return Optional.of(RunCertificates.create(Instant.now(), scenario.load().duration()));
     }
-    return Optional.of(RunCertificates.create(Instant.now(), scenario.load().duration()));
+    if (SimulatorChoice.inProcess(system).isPresent()) {
+      throw new UserError(
+          "tls",
+          system.name()
+              + " is simulated in process, without sockets or TLS; use --cluster process or docker");
+    }
+    return Optional.of(RunCertificates.forSimulation());
   }
 
   /** Loads the system named {@code system} and applies {@code question} to it. */

@@ -333,7 +333,8 @@ public record SimulatedRun(
                   request.watch(),
                   logs,
                   simulator.runsPrograms() ? inputs(scenario) : List.of(),
-                  isEnabled(SimulatorFeature.WRITE_TRACKING)));
+                  isEnabled(SimulatorFeature.WRITE_TRACKING),
+                  request.certificates()));
       cluster = Optional.of(created);
       if (data != null) {
         data.retain(created);

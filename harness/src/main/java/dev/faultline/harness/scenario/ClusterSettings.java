@@ -159,7 +159,7 @@ public record ClusterSettings(
   public static final ScenarioKey<Boolean> TLS =
       ScenarioKey.onOff(
           "tls",
-          "Use TLS for client and peer connections, with certificates generated for the run. Not available in simulation.");
+          "Use TLS for client and peer connections, with certificates generated for the run. Not available in the in-process simulator.");
 
   public static final ScenarioKey<Duration> HEARTBEAT =
       ScenarioKey.time("heartbeat", "100ms", "Leader heartbeat interval.");

@@ -112,7 +112,7 @@ class RunSetupTest {
     assertThatThrownBy(() ->
             prepared(Map.of(ClusterSettings.TLS, "true", ClusterSettings.CLUSTER, "simulated")))
         .isInstanceOf(UserError.class)
-        .hasMessageContaining("TLS is not available in simulation");
+        .hasMessageContaining("simulated in process, without sockets or TLS");
     assertThatThrownBy(() ->
             prepared(
                 Map.of(

@@ -48,4 +48,9 @@ public interface ClientLoop {
 
   /** Schedules {@code task} to run after {@code delay}, and returns an action that cancels it. */
   Runnable after(Duration delay, Runnable task);
+
+  /** Returns the URI scheme of HTTP over this loop's connections: {@code https} if they use TLS. */
+  default String scheme() {
+    return "http";
+  }
 }

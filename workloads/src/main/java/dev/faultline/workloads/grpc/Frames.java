@@ -67,8 +67,10 @@ final class Frames {
   }
 
   /** Adds a request's HEADERS frame, encoded in HPACK (RFC 7541) without the dynamic table. */
-  void addHeaders(int stream, String authority, String method, @Nullable Duration timeout) {
-    ByteBuf headers = Unpooled.buffer().writeByte(0x83).writeByte(0x86); // POST, http
+  void addHeaders(
+      int stream, String scheme, String authority, String method, @Nullable Duration timeout) {
+    ByteBuf headers = Unpooled.buffer().writeByte(0x83); // POST
+    headers.writeByte(scheme.equals("https") ? 0x87 : 0x86);
     text(headers.writeByte(4), "/" + method);
     text(headers.writeByte(1), authority);
     text(headers.writeByte(0x0f).writeByte(0x10), "application/grpc"); // content-type

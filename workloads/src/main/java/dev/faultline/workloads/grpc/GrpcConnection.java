@@ -124,7 +124,7 @@ final class GrpcConnection implements ClientLoop.Listener {
               : loop.after(
                   timeout, () -> cancel("DEADLINE_EXCEEDED", "no response before the deadline"));
       calls.put(stream, this);
-      out.addHeaders(stream, authority, method.getFullMethodName(), timeout);
+      out.addHeaders(stream, loop.scheme(), authority, method.getFullMethodName(), timeout);
     }
 
     void request(Message request, boolean isLast) {

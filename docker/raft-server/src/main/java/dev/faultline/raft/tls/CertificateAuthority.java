@@ -12,7 +12,9 @@ import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECPublicKey;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.NamedParameterSpec;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -20,6 +22,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Issues X.509 certificates (RFC 5280) for a test cluster. Its private key is never stored. Each
@@ -42,24 +45,30 @@ public final class CertificateAuthority {
   /** The size of the uncompressed curve point at the end of an encoded public key. */
   private static final int POINT_BYTES = 65;
 
+  private static final int ED25519_POINT_BYTES = 32;
+
   /** The first year that must be encoded with four digits, as GeneralizedTime. */
   private static final int LONG_YEARS = 2050;
 
   private final String name;
   private final Instant from;
   private final Instant until;
-  private final SecureRandom random = new SecureRandom();
+  private final Function<String, SecureRandom> randomOf;
   private final KeyPair keys;
   private final X509Certificate certificate;
 
-  private CertificateAuthority(String name, Instant from, Instant until)
+  private CertificateAuthority(
+      String name, Instant from, Instant until, Function<String, SecureRandom> randomOf)
       throws GeneralSecurityException {
     this.name = name;
     this.from = from;
     this.until = until;
-    this.keys = newKeys();
+    this.randomOf = randomOf;
+    SecureRandom random = randomOf.apply(name);
+    this.keys = newKeys(random);
     this.certificate =
         signed(
+            random,
             name,
             keys.getPublic(),
             extension("551d13", true, Der.sequence(Der.TRUE)), // basic constraints: CA
@@ -67,8 +76,18 @@ public final class CertificateAuthority {
   }
 
   public static CertificateAuthority create(String name, Instant from, Instant until) {
+    SecureRandom random = new SecureRandom();
+    return create(name, from, until, unused -> random);
+  }
+
+  /**
+   * Creates an authority that takes the key, serial number and signature of each certificate from
+   * the generator that {@code randomOf} returns for its subject.
+   */
+  public static CertificateAuthority create(
+      String name, Instant from, Instant until, Function<String, SecureRandom> randomOf) {
     try {
-      return new CertificateAuthority(name, from, until);
+      return new CertificateAuthority(name, from, until, randomOf);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
     }
@@ -80,23 +99,41 @@ public final class CertificateAuthority {
 
   public Identity issue(String subject, Collection<InetAddress> addresses) {
     try {
-      KeyPair subjectKeys = newKeys();
-      byte[] signatures = usage(7, 0x80);
-      byte[][] names =
-          addresses.stream()
-              .map(address -> Der.value(Der.CONTEXT | 7, address.getAddress()))
-              .toArray(byte[][]::new);
-      byte[] alternatives = // subject alternative names, omitted if empty
-          addresses.isEmpty() ? new byte[0] : extension("551d11", false, Der.sequence(names));
-      X509Certificate signed =
-          signed(subject, subjectKeys.getPublic(), signatures, BOTH_ENDS, alternatives);
-      return new Identity(subjectKeys.getPrivate(), List.of(signed));
+      SecureRandom random = randomOf.apply(subject);
+      return issue(random, subject, newKeys(random), addresses);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JDK cannot make certificates", e);
     }
   }
 
-  private KeyPair newKeys() throws GeneralSecurityException {
+  private Identity issue(
+      SecureRandom random, String subject, KeyPair subjectKeys, Collection<InetAddress> addresses)
+      throws GeneralSecurityException {
+    byte[] signatures = usage(7, 0x80);
+    byte[][] names =
+        addresses.stream()
+            .map(address -> Der.value(Der.CONTEXT | 7, address.getAddress()))
+            .toArray(byte[][]::new);
+    byte[] alternatives = // subject alternative names, omitted if empty
+        addresses.isEmpty() ? new byte[0] : extension("551d11", false, Der.sequence(names));
+    X509Certificate signed =
+        signed(random, subject, subjectKeys.getPublic(), signatures, BOTH_ENDS, alternatives);
+    return new Identity(subjectKeys.getPrivate(), List.of(signed));
+  }
+
+  /** Issues a certificate without addresses for an Ed25519 key, which signs deterministically. */
+  public Identity issueEd25519(String subject) {
+    try {
+      SecureRandom random = randomOf.apply(subject);
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
+      generator.initialize(NamedParameterSpec.ED25519, random);
+      return issue(random, subject, generator.generateKeyPair(), List.of());
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("this JDK cannot make certificates", e);
+    }
+  }
+
+  private static KeyPair newKeys(SecureRandom random) throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"), random);
     return generator.generateKeyPair();
@@ -111,7 +148,8 @@ public final class CertificateAuthority {
     return Der.sequence(Der.identifier(identifier), critical ? Der.TRUE : new byte[0], wrapped);
   }
 
-  private X509Certificate signed(String subject, PublicKey subjectKey, byte[]... extensions)
+  private X509Certificate signed(
+      SecureRandom random, String subject, PublicKey subjectKey, byte[]... extensions)
       throws GeneralSecurityException {
     byte[] contents =
         Der.sequence(
@@ -143,7 +181,8 @@ public final class CertificateAuthority {
   private static byte[] keyId(PublicKey key) throws GeneralSecurityException {
     byte[] encoded = key.getEncoded();
     MessageDigest digest = MessageDigest.getInstance("SHA-256");
-    digest.update(encoded, encoded.length - POINT_BYTES, POINT_BYTES);
+    int length = key instanceof EdECPublicKey ? ED25519_POINT_BYTES : POINT_BYTES;
+    digest.update(encoded, encoded.length - length, length);
     return Arrays.copyOf(digest.digest(), KEY_ID_BYTES);
   }
 

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class Tls {
     this.settings = settings;
     this.identity = identity;
     show(identity, shown);
-    this.context = context(shown, trusted);
+    this.context = context(shown, trusted, null);
   }
 
   private static void show(Identity next, AdvancedTlsX509KeyManager shown) {
@@ -93,15 +94,23 @@ public final class Tls {
   }
 
   public static SSLContext client(Identity identity, X509Certificate authority) {
-    var shown = new AdvancedTlsX509KeyManager();
-    show(identity, shown);
-    return context(shown, List.of(authority));
+    return client(identity, authority, new SecureRandom());
   }
 
-  private static SSLContext context(KeyManager shown, @Nullable List<X509Certificate> trusted) {
+  /** Returns a client's context whose handshakes take their nonces and keys from {@code random}. */
+  public static SSLContext client(
+      Identity identity, X509Certificate authority, SecureRandom random) {
+    var shown = new AdvancedTlsX509KeyManager();
+    show(identity, shown);
+    return context(shown, List.of(authority), random);
+  }
+
+  private static SSLContext context(
+      KeyManager shown, @Nullable List<X509Certificate> trusted, @Nullable SecureRandom random) {
     try {
       SSLContext context = SSLContext.getInstance("TLS");
-      context.init(new KeyManager[] {shown}, trusted == null ? null : trustManagers(trusted), null);
+      context.init(
+          new KeyManager[] {shown}, trusted == null ? null : trustManagers(trusted), random);
       return context;
     } catch (GeneralSecurityException | IOException e) {
       throw new IllegalStateException("this JDK has no TLS", e);

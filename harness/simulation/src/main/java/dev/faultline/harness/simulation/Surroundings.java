@@ -4,8 +4,10 @@ import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.loop.VirtualScheduler;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.system.machine.RunCertificates;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
@@ -21,6 +23,7 @@ import java.util.random.RandomGenerator;
  * @param inputs the directories of the system file and of test commands, which programs must be
  *     able to read wherever they are located
  * @param breaksDisks whether the fault plan includes disk faults
+ * @param certificates the certificates of the nodes and clients, if they use TLS
  */
 public record Surroundings(
     VirtualScheduler scheduler,
@@ -31,7 +34,8 @@ public record Surroundings(
     NodeWatch watch,
     Path logs,
     List<Path> inputs,
-    boolean breaksDisks) {
+    boolean breaksDisks,
+    Optional<RunCertificates> certificates) {
 
   /**
    * Returns an independent random number generator for the component {@code name}, which follows

@@ -20,11 +20,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An HTTP/1.1 client without threads, for simulated networks. It sends each request at most once,
- * and keeps idle connections open for later requests. It supports neither TLS nor DNS.
+ * and keeps idle connections open for later requests. It uses TLS if its loop does, and does not
+ * support DNS.
  */
 public final class EventLoopHttp implements AutoCloseable {
 
   private static final int HTTP_PORT = 80;
+  private static final int HTTPS_PORT = 443;
 
   private final ClientLoop loop;
 
@@ -68,10 +70,11 @@ public final class EventLoopHttp implements AutoCloseable {
     return exchange.answer;
   }
 
-  private static @Nullable InetSocketAddress address(URI uri) {
+  private @Nullable InetSocketAddress address(URI uri) {
     String host = uri.getHost();
-    int port = uri.getPort() < 0 ? HTTP_PORT : uri.getPort();
-    if (host == null || port > 0xffff || !"http".equalsIgnoreCase(uri.getScheme())) {
+    int defaultPort = loop.scheme().equals("https") ? HTTPS_PORT : HTTP_PORT;
+    int port = uri.getPort() < 0 ? defaultPort : uri.getPort();
+    if (host == null || port > 0xffff || !loop.scheme().equalsIgnoreCase(uri.getScheme())) {
       return null;
     }
     if (host.equalsIgnoreCase("localhost")) {

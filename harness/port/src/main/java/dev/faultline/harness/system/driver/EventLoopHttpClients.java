@@ -56,7 +56,7 @@ final class EventLoopHttpClients implements ClientFactory {
   public CompletionStage<Client> open(String node) {
     InetSocketAddress address = Objects.requireNonNull(endpoints.get(node), node);
     return CompletableFuture.completedStage(
-        new NodeClient("http://" + NodeAddresses.text(address)));
+        new NodeClient(loop.scheme() + "://" + NodeAddresses.text(address)));
   }
 
   @Override

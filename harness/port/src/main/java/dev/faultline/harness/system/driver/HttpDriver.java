@@ -254,7 +254,7 @@ public record HttpDriver(
         this, new Requests(endpoints, timeout), operations(), endpoints, timeout);
   }
 
-  /** Returns clients that run on {@code loop} instead of threads. They do not support TLS. */
+  /** Returns clients that run on {@code loop} instead of threads. They use TLS if it does. */
   public ClientFactory clients(
       ClientLoop loop, Map<String, InetSocketAddress> endpoints, Duration timeout) {
     return new EventLoopHttpClients(this, loop, endpoints, timeout);
@@ -291,7 +291,7 @@ public record HttpDriver(
             (node, request, timeout) ->
                 http.send(
                     request.method(),
-                    URI.create("http://" + NodeAddresses.text(node) + request.path()),
+                    URI.create(loop.scheme() + "://" + NodeAddresses.text(node) + request.path()),
                     headersOf(request, Map.of()),
                     request.body(),
                     timeout),

@@ -5,6 +5,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.YamlNode;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.nemeses.NearestName;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
@@ -101,9 +102,9 @@ record Template(String text, Map<String, String> known) {
     all.put("heartbeat.ms", (unused, options) -> "" + options.heartbeat().toMillis());
     all.put("election.ms", (unused, options) -> "" + options.electionTimeout().toMillis());
     all.put("scheme", (node, unused) -> scheme(node));
-    all.put(TLS + "certificate", (node, unused) -> node.tls().orElseThrow().certificate());
-    all.put(TLS + "key", (node, unused) -> node.tls().orElseThrow().key());
-    all.put(TLS + "authority", (node, unused) -> node.tls().orElseThrow().authority());
+    all.put(TLS + "certificate", (node, unused) -> tlsFiles(node).certificate());
+    all.put(TLS + "key", (node, unused) -> tlsFiles(node).key());
+    all.put(TLS + "authority", (node, unused) -> tlsFiles(node).authority());
     Map<String, Function<NodeAddresses, InetSocketAddress>> addresses = new LinkedHashMap<>();
     addresses.put("client", NodeAddresses::client);
     addresses.put("peer", NodeAddresses::peer);
@@ -370,5 +371,10 @@ record Template(String text, Map<String, String> known) {
 
   private static String index(String node, NodeAddresses by) {
     return "" + (List.copyOf(by.peers().keySet()).indexOf(node) + 1);
+  }
+
+  /** Returns placeholder paths for a node that only stands in for those of a future cluster. */
+  private static TlsFiles tlsFiles(NodeAddresses node) {
+    return node.tls().orElseGet(() -> TlsFiles.in("tls"));
   }
 }

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
+import java.util.random.RandomGenerator;
 import javax.net.ssl.SSLContext;
 
 /**
@@ -38,9 +40,9 @@ public final class RunCertificates {
   private final Identity client;
   private final SSLContext context;
 
-  private RunCertificates(CertificateAuthority authority) {
+  private RunCertificates(CertificateAuthority authority, Identity client) {
     this.authority = authority;
-    this.client = authority.issue("client", List.of());
+    this.client = client;
     this.context = Tls.client(client, authority.certificate());
   }
 
@@ -49,14 +51,40 @@ public final class RunCertificates {
    * run.
    */
   public static RunCertificates create(Instant now, Duration run) {
-    return new RunCertificates(
+    CertificateAuthority authority =
         CertificateAuthority.create(
-            "Faultline, for one run", now.minus(MARGIN), now.plus(run).plus(MARGIN)));
+            "Faultline, for one run", now.minus(MARGIN), now.plus(run).plus(MARGIN));
+    return new RunCertificates(authority, authority.issue("client", List.of()));
+  }
+
+  /**
+   * Creates the certificates for simulated runs. They depend only on the nodes' names and
+   * addresses, so their keys are not secret. They are valid both in virtual and in real time.
+   *
+   * <p>The client's key is an Ed25519 key, because the JDK ignores a TLS context's generator when
+   * it signs a handshake with ECDSA or RSA.
+   */
+  public static RunCertificates forSimulation() {
+    CertificateAuthority authority =
+        CertificateAuthority.create(
+            "Faultline, for simulations",
+            Instant.parse("2000-01-01T00:00:00Z"),
+            Instant.parse("2199-01-01T00:00:00Z"),
+            subject -> new SeededRandom(new Random(subject.hashCode())));
+    return new RunCertificates(authority, authority.issueEd25519("client"));
   }
 
   /** Returns the TLS context for the harness's clients and probes. */
   public SSLContext client() {
     return context;
+  }
+
+  /**
+   * Returns a new TLS context for the clients of one simulated run. It has no cached sessions, and
+   * takes its randomness from {@code random}.
+   */
+  public SSLContext client(RandomGenerator random) {
+    return Tls.client(client, authority.certificate(), new SeededRandom(random));
   }
 
   /**

@@ -13,6 +13,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.nemeses.NodeStatus;
 import dev.faultline.workloads.client.ClientFactory;
+import dev.faultline.workloads.grpc.ClientLoop;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import javax.net.ssl.SSLContext;
 
 /**
  * The simulated host on which the clients and probes of a {@link ProgramCluster} run, and the
@@ -70,6 +72,7 @@ public abstract class ClientHost implements AutoCloseable {
 
   private final SimulatedNetwork links;
   private final LoopbackNetwork network;
+  private final Optional<SSLContext> tls;
 
   /**
    * Creates the network.
@@ -84,6 +87,7 @@ public abstract class ClientHost implements AutoCloseable {
         new SimulatedNetwork(
             anyThread, surroundings.chance("network"), surroundings.settings().calm());
     this.network = new LoopbackNetwork(anyThread, links, now);
+    this.tls = surroundings.certificates().map(each -> each.client(surroundings.chance("tls")));
     if (surroundings.watch() instanceof Tracer tracer) {
       network.setTracer(tracer);
     }
@@ -96,6 +100,21 @@ public abstract class ClientHost implements AutoCloseable {
   /** Returns the network that the nodes share with each other and with this host. */
   public final LoopbackNetwork network() {
     return network;
+  }
+
+  /** Returns the TLS context of this run's clients; empty if they do not use TLS. */
+  public final Optional<SSLContext> tls() {
+    return tls;
+  }
+
+  /** Returns {@code plain} for HTTP/1.1 clients, with TLS if the run uses it. */
+  public final ClientLoop forHttp(ClientLoop plain) {
+    return tls.isEmpty() ? plain : new TlsLoop(plain, tls.get(), "http/1.1");
+  }
+
+  /** Returns {@code plain} for gRPC clients, with TLS if the run uses it. */
+  public final ClientLoop forGrpc(ClientLoop plain) {
+    return tls.isEmpty() ? plain : new TlsLoop(plain, tls.get(), "h2");
   }
 
   /**

@@ -80,6 +80,9 @@ public final class EventLoopClientHost extends ClientHost {
   private final SystemDriver driver;
   private final VirtualScheduler scheduler;
   private final ClientLoop loop = new ClientSockets(network(), () -> NAME);
+  private final ClientLoop httpLoop = forHttp(loop);
+  private final ClientLoop grpcLoop = forGrpc(loop);
+  private final EventLoopHttp secureHttp = new EventLoopHttp(httpLoop);
   private final EventLoopHttp http = new EventLoopHttp(loop);
   private final Queue<Runnable> waitingProbes = new ArrayDeque<>();
   private Map<String, InetSocketAddress> clients = Map.of();
@@ -129,8 +132,8 @@ public final class EventLoopClientHost extends ClientHost {
 
   private StatusProbe statusProbe(SystemUnderTest ofRole, Map<String, InetSocketAddress> nodes) {
     return switch (driverOf(ofRole)) {
-      case EtcdDriver etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(loop, nodes));
-      case HttpDriver requests -> requests.statusProbe(loop, nodes);
+      case EtcdDriver etcd -> etcd.statusProbe(new EventLoopEtcdClients.Calls(grpcLoop, nodes));
+      case HttpDriver requests -> requests.statusProbe(httpLoop, nodes);
       default -> throw new IllegalStateException(ofRole.name() + " needs threads");
     };
   }
@@ -138,7 +141,7 @@ public final class EventLoopClientHost extends ClientHost {
   @Override
   public ClientFactory clients(Duration timeout) {
     return switch (driver) {
-      case EtcdDriver unused -> new EventLoopEtcdClients(loop, clients, timeout);
+      case EtcdDriver unused -> new EventLoopEtcdClients(grpcLoop, clients, timeout);
       case HttpDriver requests -> httpClients((DrivenSystem) system, requests, timeout);
       case NoDriver none -> none.clients(clients, timeout);
       default -> throw new IllegalStateException(driver + " needs threads");
@@ -149,14 +152,15 @@ public final class EventLoopClientHost extends ClientHost {
     return driven
         .roleQueries()
         .addTo(
-            requests.clients(loop, driven.ofClientNodes(clients), timeout),
+            requests.clients(httpLoop, driven.ofClientNodes(clients), timeout),
             clients,
-            (ofRole, nodes) -> ((HttpDriver) ofRole).clients(loop, nodes, timeout));
+            (ofRole, nodes) -> ((HttpDriver) ofRole).clients(httpLoop, nodes, timeout));
   }
 
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
-    return EtcdMembership.over(new EventLoopEtcdClients.Calls(loop, clients), nodes, "http://");
+    return EtcdMembership.over(
+        new EventLoopEtcdClients.Calls(grpcLoop, clients), nodes, grpcLoop.scheme() + "://");
   }
 
   @Override
@@ -213,8 +217,14 @@ public final class EventLoopClientHost extends ClientHost {
   /** Requests {@code path} over a new connection. Fails unless the status is 2xx. */
   private CompletionStage<String> get(InetSocketAddress server, String path, Duration timeout) {
     String place = NodeAddresses.text(server) + path;
-    return http.send(
-            "GET", URI.create("http://" + place), Map.of("Connection", "close"), "", timeout)
+    boolean isSecure = tls().isPresent() && !metrics.containsValue(server);
+    return (isSecure ? secureHttp : http)
+        .send(
+            "GET",
+            URI.create((isSecure ? "https://" : "http://") + place),
+            Map.of("Connection", "close"),
+            "",
+            timeout)
         .thenCompose((HttpAnswer answer) ->
             answer.statusCode() / 100 == 2
                 ? CompletableFuture.completedFuture(answer.body())

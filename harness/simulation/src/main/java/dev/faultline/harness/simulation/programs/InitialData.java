@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -94,7 +95,16 @@ final class InitialData {
     Path log = Files.createFile(logs.resolve("init.log"));
     Surroundings surroundings =
         new Surroundings(
-            scheduler, SEED, List.of(), calm, new Warnings(), NodeWatch.NONE, logs, inputs, false);
+            scheduler,
+            SEED,
+            List.of(),
+            calm,
+            new Warnings(),
+            NodeWatch.NONE,
+            logs,
+            inputs,
+            false,
+            Optional.empty());
     SimulatedNetwork links = new SimulatedNetwork(scheduler, surroundings.chance("network"), calm);
     LoopbackNetwork network = new LoopbackNetwork(scheduler, links, scheduler::nowNanos);
     SimulatedClock clock = new SimulatedClock(calm, surroundings.chance("clock"));

@@ -30,6 +30,7 @@ import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.harness.system.driver.EventLoopHttp;
 import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.nemeses.Capability;
@@ -278,8 +279,9 @@ public final class ProgramCluster extends VirtualCluster {
     Map<String, Map<String, Integer>> more = FirstStart.morePorts(system, plan.nodes(), plan::port);
     for (String name : plan.nodes()) {
       NodeAddresses addresses =
-          addresses(name, clients, peers, metrics, scratch.path().resolve(name))
-              .withMorePorts(more);
+          withCertificate(
+              addresses(name, clients, peers, metrics, scratch.path().resolve(name))
+                  .withMorePorts(more));
       FirstStart.writeFiles(system, addresses, options);
       Files.createDirectories(surroundings.logs().resolve(name));
       SimulatedClock clock =
@@ -301,6 +303,16 @@ public final class ProgramCluster extends VirtualCluster {
       InitialData.of(node.node(), new Launch(command, ofNode.environment()), surroundings.inputs())
           .copyTo(scratch.path().resolve(node.node()), events);
     }
+  }
+
+  /** Issues a node's certificate, if the run uses TLS. Disk faults do not reach its directory. */
+  private NodeAddresses withCertificate(NodeAddresses node) throws IOException {
+    if (surroundings.certificates().isEmpty()) {
+      return node;
+    }
+    Path directory = scratch.path().resolve(node.node() + OUTPUT).resolve("tls");
+    surroundings.certificates().get().writeNode(directory, node);
+    return node.withTls(TlsFiles.in(directory.toString()));
   }
 
   private MemberChanges memberChanges() {
@@ -578,7 +590,7 @@ public final class ProgramCluster extends VirtualCluster {
             node(name).addresses.among(roles().of(name).nodes()),
             Map.of(),
             runs,
-            Optional.empty()));
+            clientHost.tls()));
   }
 
   @Override
@@ -593,7 +605,8 @@ public final class ProgramCluster extends VirtualCluster {
       return super.maintain(operation, node);
     }
     EventLoopHttp http =
-        new EventLoopHttp(new ClientSockets(clientHost.network(), () -> ClientHost.NAME));
+        new EventLoopHttp(
+            clientHost.forHttp(new ClientSockets(clientHost.network(), () -> ClientHost.NAME)));
     return requests.perform(node, http::send).whenComplete((unused, failure) -> http.close());
   }
 

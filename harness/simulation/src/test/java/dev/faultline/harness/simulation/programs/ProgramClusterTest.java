@@ -19,6 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,8 @@ class ProgramClusterTest {
             NodeWatch.NONE,
             directory,
             List.of(),
-            false);
+            false,
+            Optional.empty());
     cluster =
         new ProgramCluster(
             system,

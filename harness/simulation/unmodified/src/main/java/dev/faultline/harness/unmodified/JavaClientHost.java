@@ -129,7 +129,8 @@ final class JavaClientHost extends ClientHost {
             unused -> {});
     process.began(); // Keeps the process alive even when all client threads have exited.
     JavaRandomness.beginPools();
-    EventLoopEtcdClients.Calls calls = new EventLoopEtcdClients.Calls(sockets(), addresses);
+    EventLoopEtcdClients.Calls calls =
+        new EventLoopEtcdClients.Calls(forGrpc(sockets()), addresses);
     Optional<SystemUnderTest.StatusProbe> threadless =
         addresses.keySet().stream()
             .flatMap(node -> etcdOf(node).stream())
@@ -139,7 +140,7 @@ final class JavaClientHost extends ClientHost {
         runNow(() -> {
           // Otherwise it would be created lazily, at an unpredictable time.
           Objects.requireNonNull(process().commonPool());
-          SystemUnderTest isolated = OwnClients.of(system);
+          SystemUnderTest isolated = isolatedSystem();
           return new NodeProbes(
               isolated,
               addresses,
@@ -159,6 +160,12 @@ final class JavaClientHost extends ClientHost {
     T result = world.askNow(process(), task);
     JavaRandomness.beginPools(); // The first run in a JVM creates additional pools.
     return result;
+  }
+
+  /** Returns the system with clients that share no state with earlier runs. Runs in the process. */
+  private SystemUnderTest isolatedSystem() {
+    SystemUnderTest isolated = OwnClients.of(system);
+    return tls().isEmpty() ? isolated : isolated.withTls(tls().get()).orElseThrow();
   }
 
   private Optional<EtcdDriver> etcdOf(String node) {
@@ -181,7 +188,7 @@ final class JavaClientHost extends ClientHost {
   @Override
   public Membership membership(Map<String, NodeAddresses> nodes) {
     return new SimulatedMembership(
-        runNow(() -> OwnClients.of(system).membership(addresses, nodes)), world, process());
+        runNow(() -> isolatedSystem().membership(addresses, nodes)), world, process());
   }
 
   @Override
@@ -217,12 +224,12 @@ final class JavaClientHost extends ClientHost {
   @Override
   public ClientFactory clients(Duration timeout) {
     if (EventLoopEtcdClients.etcd(system).isPresent()) {
-      return new EventLoopEtcdClients(sockets(), addresses, timeout);
+      return new EventLoopEtcdClients(forGrpc(sockets()), addresses, timeout);
     }
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     addresses.forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));
     return new ThreadedClients(
-        world.askNow(process(), () -> OwnClients.of(system).clientsOf(endpoints, timeout)));
+        world.askNow(process(), () -> isolatedSystem().clientsOf(endpoints, timeout)));
   }
 
   /** Runs the methods of a client factory, and those of its clients, on simulated threads. */

@@ -163,7 +163,8 @@ final class SimulatedProgram {
             NodeWatch.NONE,
             Path.of(told[2]),
             List.of(),
-            false);
+            false,
+            Optional.empty());
     Simulator simulator =
         new JavaSimulator(new OneProgram(program, arguments), SystemOptions.STANDARD);
     AtomicReference<VirtualCluster> made = new AtomicReference<>();

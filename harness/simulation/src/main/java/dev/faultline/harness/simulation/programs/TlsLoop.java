@@ -1,0 +1,178 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.workloads.grpc.ClientLoop;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Arrays;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLEngineResult.Status;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+
+/**
+ * Adds TLS to the connections of another loop. A connection counts as established once its
+ * handshake has finished.
+ *
+ * <p>Sessions are never resumed, because the JDK dates their tickets with the real clock.
+ *
+ * @param protocol the application protocol to negotiate (RFC 7301)
+ */
+record TlsLoop(ClientLoop plain, SSLContext context, String protocol) implements ClientLoop {
+
+  @Override
+  public Wire dial(InetSocketAddress server, Listener listener) {
+    SSLEngine engine = context.createSSLEngine(); // Without a peer's name, it caches no session.
+    engine.setUseClientMode(true);
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setApplicationProtocols(new String[] {protocol});
+    engine.setSSLParameters(parameters);
+    return new Connection(plain, server, engine, listener);
+  }
+
+  @Override
+  public Runnable after(Duration delay, Runnable task) {
+    return plain.after(delay, task);
+  }
+
+  @Override
+  public String scheme() {
+    return "https";
+  }
+
+  private static final class Connection implements Wire, Listener {
+
+    private final InetSocketAddress server;
+    private final SSLEngine engine;
+    private final Listener listener;
+    private final Wire wire;
+
+    /** Holds the result of one call of the engine. */
+    private final ByteBuffer output;
+
+    /** The bytes that have been received and not decrypted, and those not yet encrypted. */
+    private ByteBuffer inbound = ByteBuffer.allocate(0);
+
+    private ByteBuffer outbound = ByteBuffer.allocate(0);
+
+    private boolean isEstablished;
+    private boolean isClosed;
+
+    Connection(ClientLoop plain, InetSocketAddress server, SSLEngine engine, Listener listener) {
+      this.server = server;
+      this.engine = engine;
+      this.listener = listener;
+      this.output = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+      this.wire = plain.dial(server, this);
+    }
+
+    @Override
+    public void connected() {
+      try {
+        engine.beginHandshake();
+        advance();
+      } catch (SSLException e) {
+        fail(e);
+      }
+    }
+
+    @Override
+    public void received(byte[] data, int length) {
+      inbound = append(inbound, data, length);
+      try {
+        advance();
+      } catch (SSLException e) {
+        fail(e);
+      }
+    }
+
+    /** Does what the engine asks for, until it needs more bytes from the server. */
+    private void advance() throws SSLException {
+      while (!isClosed) {
+        HandshakeStatus status = engine.getHandshakeStatus();
+        if (status == HandshakeStatus.NEED_TASK) {
+          engine.getDelegatedTask().run();
+        } else if (status == HandshakeStatus.NEED_WRAP) {
+          encryptRecord();
+        } else if (status == HandshakeStatus.NOT_HANDSHAKING && !isEstablished) {
+          isEstablished = true;
+          listener.connected();
+        } else if (!encryptQueued() && !decryptRecord()) {
+          return;
+        }
+      }
+    }
+
+    /** Sends one record of the application's data, if there is any. Returns whether it did. */
+    private boolean encryptQueued() throws SSLException {
+      return isEstablished && !isClosed && outbound.hasRemaining() && encryptRecord();
+    }
+
+    /** Sends one record. Returns false if the engine has produced none. */
+    private boolean encryptRecord() throws SSLException {
+      int length = engine.wrap(outbound, output.clear()).bytesProduced();
+      if (length > 0) {
+        wire.send(Arrays.copyOf(output.array(), length));
+      }
+      return length > 0;
+    }
+
+    /** Handles one record. Returns false if none has arrived whole. */
+    private boolean decryptRecord() throws SSLException {
+      SSLEngineResult result = engine.unwrap(inbound, output.clear());
+      if (result.bytesProduced() > 0) { // The listener may send, which overwrites the buffer.
+        listener.received(
+            Arrays.copyOf(output.array(), result.bytesProduced()), result.bytesProduced());
+      }
+      if (result.getStatus() == Status.CLOSED) {
+        closedByServer("the server closed the connection: " + server);
+      }
+      return result.bytesConsumed() > 0;
+    }
+
+    @Override
+    public void send(byte[] data) {
+      outbound = append(outbound, data, data.length);
+      try {
+        while (encryptQueued()) {
+          // The condition sends one record.
+        }
+      } catch (SSLException e) {
+        fail(e);
+      }
+    }
+
+    private static ByteBuffer append(ByteBuffer rest, byte[] data, int length) {
+      return ByteBuffer.allocate(rest.remaining() + length).put(rest).put(data, 0, length).flip();
+    }
+
+    private void fail(SSLException cause) {
+      broken("TLS: " + cause.getMessage() + ": " + server);
+    }
+
+    @Override
+    public void broken(String why) {
+      if (!isClosed) {
+        close();
+        listener.broken(why);
+      }
+    }
+
+    @Override
+    public void closedByServer(String why) {
+      if (!isClosed) {
+        close();
+        listener.closedByServer(why);
+      }
+    }
+
+    @Override
+    public void close() {
+      isClosed = true;
+      wire.close();
+    }
+  }
+}
