@@ -1,6 +1,7 @@
 // Calls that the simulator does not provide. Each must fail and be named in the log.
 #include "show.h"
 #include <linux/futex.h>
+#include <linux/rtnetlink.h>
 
 int main(void) {
     char parameters[256] = ""; int word = 0;
@@ -9,5 +10,10 @@ int main(void) {
     show_result("userfaultfd", syscall(SYS_userfaultfd, 0));
     show_result("futex", syscall(SYS_futex, &word, FUTEX_LOCK_PI, 0, 0, 0, 0));
     show_result("socket", socket(AF_INET, SOCK_STREAM, IPPROTO_SCTP));
+    int tcp = socket(AF_INET, SOCK_STREAM, 0), one = 1;
+    show_result("setsockopt", setsockopt(tcp, SOL_SOCKET, SO_ZEROCOPY, &one, sizeof one));
+    show_result("isatty", ioctl(tcp, TCGETS, parameters));
+    show_result("ioctl", ioctl(tcp, SIOCGARP, parameters));
+    write(socket(AF_NETLINK, SOCK_RAW, 0), &(struct nlmsghdr) {sizeof(struct nlmsghdr), RTM_GETNEIGH}, sizeof(struct nlmsghdr));
     return 0;
 }

@@ -239,6 +239,12 @@ class ConformanceIT {
             futex: Function not implemented
             [simulation: the simulator does not provide IP sockets of type 1 with protocol 132]
             socket: Protocol not supported
+            [simulation: the simulator does not provide socket option 60 of level 1]
+            setsockopt: Protocol not available
+            isatty: Inappropriate ioctl for device
+            [simulation: the simulator does not provide ioctl request 0x8954]
+            ioctl: Inappropriate ioctl for device
+            [simulation: the simulator does not provide netlink requests of type 30]
             """);
   }
 

@@ -5,6 +5,7 @@ import static dev.faultline.harness.simulation.kernel.Poll.POLLIN;
 import static dev.faultline.harness.simulation.kernel.Poll.POLLOUT;
 import static dev.faultline.harness.simulation.kernel.Socket.AF_NETLINK;
 
+import dev.faultline.harness.linux.task.LinuxNode;
 import dev.faultline.harness.linux.task.LinuxProcess;
 import dev.faultline.harness.linux.trace.Structs;
 import dev.faultline.harness.simulation.kernel.Descriptor;
@@ -22,10 +23,12 @@ public final class NetlinkSocket extends Descriptor {
 
   private final int portId;
   private final NetworkInterfaces interfaces;
+  private final LinuxNode node;
   private final Queue<byte[]> replies = new ArrayDeque<>();
 
   public NetlinkSocket(LinuxProcess process, LoopbackNetwork network) {
     super(process.node());
+    this.node = process.node();
     this.portId = process.pid();
     this.interfaces = new NetworkInterfaces(network.hostOf(process.node()));
   }
@@ -57,7 +60,7 @@ public final class NetlinkSocket extends Descriptor {
   @Override
   public int write(ByteBuffer from) {
     int length = from.remaining();
-    replies.addAll(interfaces.replies(from, portId));
+    replies.addAll(interfaces.replies(from, portId, node::reportUnsupported));
     from.position(from.limit());
     changed(POLLIN);
     return length;

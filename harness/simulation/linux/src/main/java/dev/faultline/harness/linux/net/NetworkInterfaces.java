@@ -57,6 +57,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -137,7 +138,7 @@ public final class NetworkInterfaces {
       return 0;
     }
     if (request < SIOCGIFNAME || request > SIOCGIFINDEX) {
-      return -Errno.ENOTTY;
+      return refuse(call, request);
     }
     ByteBuffer ifreq = Structs.read(call, argument, SIZEOF_IFREQ);
     Device device =
@@ -165,7 +166,7 @@ public final class NetworkInterfaces {
               .put(IFNAMSIZ + 2, device.mac());
       case SIOCGIFINDEX -> ifreq.putInt(IFNAMSIZ, device.index);
       default -> {
-        return -Errno.ENOTTY;
+        return refuse(call, request);
       }
     }
     Structs.write(call, argument, ifreq);
@@ -181,11 +182,18 @@ public final class NetworkInterfaces {
 
   // rtnetlink(7).
 
+  /** Logs only requests for sockets. Linux rejects the others too, such as those for terminals. */
+  private static long refuse(Call call, int request) {
+    return request >>> Byte.SIZE == SIOCGIFCONF >>> Byte.SIZE
+        ? call.refuse("ioctl request 0x" + Integer.toHexString(request), Errno.ENOTTY)
+        : -Errno.ENOTTY;
+  }
+
   /**
    * Returns the datagrams that answer a dump request for links, addresses or routes. Any other
-   * request gets an EOPNOTSUPP error message.
+   * request gets an EOPNOTSUPP error message, and its description is passed to {@code refused}.
    */
-  List<byte[]> replies(ByteBuffer request, int portId) {
+  List<byte[]> replies(ByteBuffer request, int portId, Consumer<String> refused) {
     if (request.remaining() < SIZEOF_NLMSGHDR) {
       return List.of();
     }
@@ -193,6 +201,7 @@ public final class NetworkInterfaces {
     boolean isKnown = type == RTM_GETLINK || type == RTM_GETADDR || type == RTM_GETROUTE;
     int sequence = request.getInt(NLMSG_SEQ);
     if (!isKnown || (request.getShort(NLMSG_FLAGS) & NLM_F_DUMP) == 0) {
+      refused.accept("netlink requests of type " + type);
       ByteBuffer refusal =
           Structs.allocate(Integer.BYTES + SIZEOF_NLMSGHDR).putInt(-Errno.EOPNOTSUPP);
       refusal.put(request.slice(request.position(), SIZEOF_NLMSGHDR));

@@ -81,13 +81,20 @@ final class SocketOptions implements SyscallHandler {
     }
     if (call.syscall() == SystemCall.SETSOCKOPT) {
       int length = (int) call.argument(4);
+      if (length >= 0 && isUnsupported(level, name)) {
+        return refuse(call, level, name);
+      }
       return length < 0
           ? -Errno.EINVAL
           : setsockopt(socket, level, name, call.read(call.argument(3), Math.min(length, 256)));
     }
     return level == IPPROTO_UDP
-        ? -Errno.ENOPROTOOPT
+        ? refuse(call, level, name)
         : writeOption(call, getsockopt(socket, level, name));
+  }
+
+  private static long refuse(Call call, int level, int name) {
+    return call.refuse("socket option " + name + " of level " + level, Errno.ENOPROTOOPT);
   }
 
   private static long writeOption(Call call, byte[] value) throws BadAddressException {
@@ -194,9 +201,7 @@ final class SocketOptions implements SyscallHandler {
     if (level == IPPROTO_TCP && name == TCP_CONGESTION) {
       return 0;
     }
-    if (isUnsupported(level, name)) {
-      return -Errno.ENOPROTOOPT;
-    }
+
     if (data.length < Integer.BYTES) {
       return level == SOL_SOCKET || data.length == 0
           ? -Errno.EINVAL
