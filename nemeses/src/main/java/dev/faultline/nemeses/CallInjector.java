@@ -243,7 +243,7 @@ public final class CallInjector {
     String text =
         TEXT.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
             .results()
-            .map(found -> found.group().strip())
+            .map(found -> found.group().substring(endsLength(data, found.start()) ? 1 : 0).strip())
             .collect(Collectors.joining(" "));
     if (text.length() * 5 < bytes.length * 2) {
       return "";
@@ -251,5 +251,19 @@ public final class CallInjector {
     return text.length() > MAX_EXCERPT_LENGTH
         ? text.substring(0, MAX_EXCERPT_LENGTH) + "..."
         : text;
+  }
+
+  /**
+   * Returns whether the byte at {@code offset} is the last of a 32-bit length prefix, and so is
+   * printable only by chance. Some protocols, such as PostgreSQL's, count the prefix itself.
+   */
+  private static boolean endsLength(ByteBuffer data, int offset) {
+    int start = offset + 1 - Integer.BYTES;
+    if (start < 0) {
+      return false;
+    }
+    int length = data.slice().getInt(start);
+    int following = data.remaining() - offset - 1;
+    return length == following || length == following + Integer.BYTES;
   }
 }

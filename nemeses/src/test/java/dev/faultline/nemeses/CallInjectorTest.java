@@ -105,6 +105,18 @@ class CallInjectorTest {
   }
 
   @Test
+  void aPrintableLengthPrefixIsNotQuoted() {
+    CallInjector.Trap trap = arm(Effect.FAIL, 1);
+    String sql = "insert into orders values (208, 'a book')";
+    ByteBuffer query = ByteBuffer.allocate(sql.length() + 6);
+    query.put((byte) 'Q').putInt(sql.length() + 5).put(sql.getBytes(StandardCharsets.UTF_8));
+
+    connect(LINK).request(query.clear(), 0);
+
+    assertThat(trap.hit().orElseThrow().request()).isEqualTo(sql);
+  }
+
+  @Test
   void anEncryptedRequestIsNotQuoted() {
     CallInjector.Trap trap = arm(Effect.FAIL, 1);
     byte[] noise = new byte[200];
