@@ -22,9 +22,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A fault is removed when its duration has elapsed since it started. If by then it has not been
  * fully applied, or probes contradict it, it stays until it is confirmed, for at most the same
- * duration again. An overloaded machine must not make a fault ineffective. The first fault of a
- * kind is extended likewise if other faults masked it, because a run in which a planned kind was
- * never observed proves nothing.
+ * duration again. That second period does not expire while the fault is still being applied,
+ * because an overloaded machine must not make a fault ineffective. The first fault of a kind is
+ * extended likewise if other faults masked it, because a run in which a planned kind was never
+ * observed proves nothing.
  */
 final class StepRun extends Step {
 
@@ -41,6 +42,10 @@ final class StepRun extends Step {
   private final TargetLookup targets;
   private State state = State.WAITING;
   private boolean overtime;
+
+  /** Whether the overtime expired before the fault had been applied. */
+  private boolean isLate;
+
   private @Nullable ActiveFault active;
   private @Nullable Evidence evidence;
   private @Nullable ConditionWait wait;
@@ -94,6 +99,9 @@ final class StepRun extends Step {
               settled.skewNanos() == 0
                   ? ""
                   : "its links changed within " + NumberText.duration(settled.skewNanos()));
+          if (isLate) {
+            beginOvertime();
+          }
           look(fault);
           step.until().ifPresent(condition -> await(condition, fault));
           runner.observed(new Trigger.FaultStarted(step.id()));
@@ -172,8 +180,24 @@ final class StepRun extends Step {
 
   private void timeIsUp() {
     if (state == State.ACTIVE && mustStillBeSeen(evidence)) {
-      overtime = true;
-      setTimer(step.duration(), () -> takeAway(""));
+      beginOvertime();
+    } else {
+      takeAway("");
+    }
+  }
+
+  private void beginOvertime() {
+    overtime = true;
+    setTimer(step.duration(), this::overtimeIsUp);
+  }
+
+  /**
+   * Ends the fault, unless it is still being applied. Those actions have deadlines of their own,
+   * and the removal would have to wait for them anyway.
+   */
+  private void overtimeIsUp() {
+    if (evidence == null && !isForTheClusterToAllow()) {
+      isLate = true;
     } else {
       takeAway("");
     }

@@ -54,6 +54,9 @@ final class FakeCluster implements Cluster {
   /** Whether the answer to a probe comes back on the link in the other direction. */
   boolean answersTravelOnLinks;
 
+  /** How long it takes to kill, start, pause or resume a node. */
+  Duration actTime = Duration.ofNanos(ACT_NANOS);
+
   /** How long a node that was started answers nothing. */
   Duration boot = Duration.ZERO;
 
@@ -120,7 +123,7 @@ final class FakeCluster implements Cluster {
       done.completeExceptionally(new IllegalStateException("no permission"));
     } else if (!hanging.contains(name)) {
       loop.after(
-          ACT_NANOS,
+          actTime.toNanos(),
           () -> {
             if (!pretending.contains(name)) {
               conditions.put(node, becomes);

@@ -12,6 +12,7 @@ import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultStep;
 import java.time.Duration;
@@ -161,6 +162,24 @@ class FaultEffectsTest extends PlansOnACluster {
     cluster.pretending.remove("shape");
     loop.runFor(Duration.ofMinutes(1));
     assertThat(records.join().getFirst().effect()).isEqualTo(Effect.EFFECTIVE);
+  }
+
+  @Test
+  void aFaultThatTakesMuchLongerToApplyThanItLastsIsEffective() {
+    cluster.actTime = Duration.ofSeconds(4);
+    List<FaultRecord> records = run(at("f1", 1, 1, kill("n1")), at("f2", 20, 1, pause("n2")));
+    assertThat(records).extracting(FaultRecord::effect).containsOnly(Effect.EFFECTIVE);
+    assertThat(records).noneMatch(record -> record.detail().contains("not in place"));
+    assertAllIsWell();
+  }
+
+  @Test
+  void aLatePowerLossIsEffective() {
+    cluster.actTime = Duration.ofSeconds(4);
+    Fault powerLoss = new Fault(StandardFault.DISK, DiskShape.LOST_WRITES, List.of("n1"));
+    assertThat(run(at("f1", 1, 1, powerLoss)).getFirst().detail()).doesNotContain("not in place");
+    assertThat(story).anyMatch(line -> line.endsWith("stop f1 [n1] effective"));
+    assertAllIsWell();
   }
 
   private Map<Link, LinkState> cutOff(String node) {
