@@ -70,7 +70,8 @@ public final class ReplicaChecker implements Checker {
         conflict.isPresent()
             ? List.of(diverged(history, event, report, conflict.get(), inversion))
             : inversion.map(found -> decreased(history, found)).stream().toList();
-    return new Judgement(findings, summary(report), null)
+    return new Judgement(
+            findings, summary(report) + report.failure().map(why -> "; " + why).orElse(""), null)
         .with("compared", report.agreeing())
         .by(NAME, startNanos);
   }

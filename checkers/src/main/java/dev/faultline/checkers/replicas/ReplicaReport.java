@@ -19,9 +19,13 @@ import java.util.function.Function;
  * @param hasRevisions whether the reads are linearizable and positions are store-wide revisions
  * @param rounds the nodes that answered in each round
  * @param divergence what differs between the {@link #conflict}'s nodes, if there is a conflict
+ * @param failure the first node that could not be read, and why; empty if all could
  */
 public record ReplicaReport(
-    boolean hasRevisions, List<List<Sample>> rounds, Optional<Divergence> divergence) {
+    boolean hasRevisions,
+    List<List<Sample>> rounds,
+    Optional<Divergence> divergence,
+    Optional<String> failure) {
 
   /** The function name of the nemesis event that holds a report. */
   public static final String FUNCTION = "replicas";
@@ -107,7 +111,10 @@ public record ReplicaReport(
     Json.Obj stored =
         new Json.Obj(Map.of("hasRevisions", Json.of(hasRevisions)))
             .with("rounds", array(rounds, round -> array(round, ReplicaReport::json)));
-    return divergence.map(found -> stored.with("divergence", json(found))).orElse(stored);
+    if (failure.isPresent()) {
+      stored = stored.with("failure", Json.of(failure.get()));
+    }
+    return divergence.isPresent() ? stored.with("divergence", json(divergence.get())) : stored;
   }
 
   private static Json json(Sample sample) {
@@ -144,6 +151,9 @@ public record ReplicaReport(
             .toList(),
         member(stored, "divergence") instanceof Json.Obj found
             ? Optional.of(divergence(found))
+            : Optional.empty(),
+        member(stored, "failure") instanceof Json.Text(String text)
+            ? Optional.of(text)
             : Optional.empty());
   }
 

@@ -12,6 +12,7 @@ import dev.faultline.checkers.replicas.ReplicaReport.Difference;
 import dev.faultline.checkers.replicas.ReplicaReport.Divergence;
 import dev.faultline.checkers.replicas.ReplicaReport.Sample;
 import dev.faultline.harness.loop.Scheduler;
+import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Outcome;
@@ -83,6 +84,7 @@ final class ReplicaComparison {
   private final List<List<Sample>> rounds = new ArrayList<>();
   private final Map<String, Copy> latest = new LinkedHashMap<>();
   private boolean hasRevisions;
+  private Optional<String> failure = Optional.empty();
 
   /**
    * Prepares a comparison.
@@ -123,7 +125,7 @@ final class ReplicaComparison {
     }
     return reads.thenCompose(unused -> {
       rounds.add(round);
-      return afterRound(new ReplicaReport(hasRevisions, rounds, Optional.empty()));
+      return afterRound(new ReplicaReport(hasRevisions, rounds, Optional.empty(), failure));
     });
   }
 
@@ -131,7 +133,7 @@ final class ReplicaComparison {
     Optional<Conflict> conflict = report.conflict();
     if (conflict.isPresent()) {
       return locate(conflict.get())
-          .thenApply(found -> new ReplicaReport(hasRevisions, rounds, Optional.of(found)));
+          .thenApply(found -> new ReplicaReport(hasRevisions, rounds, Optional.of(found), failure));
     }
     if (report.agreeing() == nodes.size() || rounds.size() == MAX_ROUNDS) {
       return CompletableFuture.completedFuture(report);
@@ -218,9 +220,25 @@ final class ReplicaComparison {
                         client
                             .invoke(new ReadReplica(revision))
                             .whenComplete((unused, unused2) -> client.close())))
-        .handle((outcome, unused) ->
-            outcome instanceof Outcome.Ok(Json contents, Json.Obj meta) && meta != null
-                ? Optional.of(Copy.of(contents, meta))
-                : Optional.empty());
+        .handle((outcome, error) -> {
+          if (outcome instanceof Outcome.Ok(Json contents, Json.Obj meta) && meta != null) {
+            return Optional.of(Copy.of(contents, meta));
+          }
+          if (failure.isEmpty() && revision == ReadReplica.NEWEST) {
+            String reason = error == null ? reason(outcome) : StageFailure.words(error);
+            failure =
+                Optional.of(
+                    node + " could not be read: " + Ascii.truncate(reason, MAX_VALUE_LENGTH, "…"));
+          }
+          return Optional.empty();
+        });
+  }
+
+  private static String reason(Outcome outcome) {
+    return switch (outcome) {
+      case Outcome.Fail fail -> fail.error().message();
+      case Outcome.Info info -> info.error().message();
+      case Outcome.Ok unused -> "it reported no position";
+    };
   }
 }

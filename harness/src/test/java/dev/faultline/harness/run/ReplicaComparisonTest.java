@@ -161,6 +161,14 @@ class ReplicaComparisonTest {
   @Test
   void aSilentNodeIsLeftOut() {
     assertThat(check((node, at) -> node.equals("n2") ? null : store(0, at)).summary())
-        .isEqualTo("2 nodes have the same 40 keys at revision 40");
+        .startsWith("2 nodes have the same 40 keys at revision 40; n2 could not be read: ");
+  }
+
+  @Test
+  void theSummarySaysWhyNothingWasCompared() {
+    Outcome misspelled = new Outcome.Fail(new OperationError("42S02", "no table kvv", true));
+    assertThat(check((node, at) -> misspelled).summary())
+        .startsWith("not compared")
+        .endsWith("; n1 could not be read: no table kvv");
   }
 }
