@@ -14,6 +14,7 @@ import dev.faultline.nemeses.NearestName;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.grpc.ClientLoop;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -57,6 +58,7 @@ import org.jspecify.annotations.Nullable;
  * @param headers the headers to send; one that uses a variable is sent only with the requests that
  *     have it
  * @param leadership the request for whether a node is the leader; null if there is none
+ * @param replica the request for a node's own copy of the data; null if there is none
  * @param tls the TLS context; null for plain HTTP
  * @param remove the request that deletes all keys that begin with {@code {prefix}}; null if there
  *     is none
@@ -67,6 +69,7 @@ public record HttpDriver(
     HttpAnswers answers,
     Map<String, String> headers,
     @Nullable HttpLeadership leadership,
+    @Nullable HttpReplica replica,
     @Nullable SSLContext tls,
     @Nullable Request remove,
     String prefix)
@@ -111,7 +114,7 @@ public record HttpDriver(
             "'http'",
             List.of(
                 "read", "write", "cas", "missing", "refused", "failed", "value", "headers",
-                "remove", "leads", VERSION));
+                "remove", "leads", "replica", VERSION));
     boolean hasVersion = keys.text(VERSION).isPresent();
     Map<String, Request> requests = new LinkedHashMap<>();
     for (String f : FUNCTIONS) {
@@ -134,7 +137,9 @@ public record HttpDriver(
             .orElse(null);
     checkVersion(keys, headers.values());
     HttpLeadership leadership = keys.value("leads").map(HttpLeadership::read).orElse(null);
-    return new HttpDriver(requests, HttpAnswers.read(keys), headers, leadership, null, remove, "");
+    HttpReplica replica = keys.value("replica").map(HttpReplica::read).orElse(null);
+    return new HttpDriver(
+        requests, HttpAnswers.read(keys), headers, leadership, replica, null, remove, "");
   }
 
   private static Map<String, Request> requestsOf(Map<String, FileRules.Command> commands) {
@@ -155,6 +160,7 @@ public record HttpDriver(
         like == null
             ? Map.of()
             : Maps.filterValues(like.headers, header -> !like.usesVariable(header, List.of())),
+        null,
         null,
         null,
         null,
@@ -217,7 +223,7 @@ public record HttpDriver(
   @Override
   public Optional<? extends SystemDriver> withTls(SSLContext context) {
     return Optional.of(
-        new HttpDriver(requests, answers, headers, leadership, context, remove, prefix));
+        new HttpDriver(requests, answers, headers, leadership, replica, context, remove, prefix));
   }
 
   /**
@@ -232,7 +238,8 @@ public record HttpDriver(
         ? Optional.empty()
         : Optional.of(
             HttpKeyspace.of(
-                new HttpDriver(requests, answers, headers, leadership, tls, remove, own), remove));
+                new HttpDriver(requests, answers, headers, leadership, replica, tls, remove, own),
+                remove));
   }
 
   /** Sends a request that is not for a single key, and blocks until it has the response. */
@@ -308,6 +315,9 @@ public record HttpDriver(
       if (requests.containsKey(each.f())) {
         known.add(each.getClass());
       }
+    }
+    if (replica != null) {
+      known.add(ReadReplica.class);
     }
     return known;
   }

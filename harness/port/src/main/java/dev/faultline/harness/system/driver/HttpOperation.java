@@ -6,6 +6,7 @@ import dev.faultline.checkers.rules.RulesChecker;
 import dev.faultline.harness.system.driver.HttpDriver.Request;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -13,10 +14,12 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpConnectTimeoutException;
 import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One operation of an {@link HttpDriver}: its request, the redirects so far, and the meaning of the
@@ -34,6 +37,10 @@ final class HttpOperation {
   private final Operation operation;
   private final Map<String, String> arguments;
   private final AtomicBoolean findsValues;
+
+  /** Null unless the operation reads a replica. */
+  private final @Nullable HttpReplica replica;
+
   private Request request;
   private URI uri;
   private int redirects;
@@ -55,12 +62,17 @@ final class HttpOperation {
     this.driver = driver;
     this.answers = driver.answers();
     this.operation = operation;
-    this.arguments = driver.argumentsOf(operation);
+    this.replica = operation instanceof ReadReplica ? driver.replica() : null;
+    this.arguments = replica == null ? driver.argumentsOf(operation) : new LinkedHashMap<>();
     this.findsValues = findsValues;
     this.readsVersion =
         operation instanceof Operation.CompareAndSet && !answers.version().isEmpty();
-    String command = readsVersion ? "read" : FileRules.commandOf(operation);
-    this.request = Objects.requireNonNull(driver.requests().get(command), command);
+    if (replica == null) {
+      String command = readsVersion ? "read" : FileRules.commandOf(operation);
+      this.request = Objects.requireNonNull(driver.requests().get(command), command);
+    } else {
+      this.request = replica.request();
+    }
     this.uri = URI.create(origin + HttpDriver.filledIn(request.path(), arguments));
   }
 
@@ -92,6 +104,9 @@ final class HttpOperation {
 
   /** Returns the outcome, or empty if another request must be sent to the new {@link #uri}. */
   Optional<Outcome> answered(HttpAnswer answer) {
+    if (replica != null) {
+      return Optional.of(replica.outcome(answer));
+    }
     Optional<String> location = answer.headers().firstValue("Location");
     if (!HttpAnswers.isRedirect(answer.statusCode())
         || location.isEmpty()

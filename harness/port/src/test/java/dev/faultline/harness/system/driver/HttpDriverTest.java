@@ -23,6 +23,7 @@ import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -122,6 +123,43 @@ class HttpDriverTest {
   SystemUnderTest system(String text) throws Exception {
     return SystemFile.read(
         Files.writeString(directory.resolve("kv.yaml"), text), getClass().getClassLoader());
+  }
+
+  private static final String REPLICA =
+      "  replica: {request: GET /kv/replica, position: /applied, data: /data}\n";
+
+  private Outcome readReplica(String response) throws Exception {
+    file = FILE + REPLICA;
+    answer = response.replace('\'', '"');
+    return perform(new ReadReplica(ReadReplica.NEWEST));
+  }
+
+  @Test
+  void aReplicaIsReadAsItsKeysOrAsAHash() throws Exception {
+    assertThat(readReplica("{'applied': 7, 'data': {'a': '1', 'b': [{'y': 2, 'x': null}]}}"))
+        .isEqualTo(ReadReplica.atPosition("7", Map.of("a", "1", "b", "[{\"x\":null,\"y\":2}]")));
+    assertThat(readReplica("{'applied': '0x7', 'data': 'c0ffee'}"))
+        .isEqualTo(ReadReplica.atPosition("0x7", Map.of("/data", "c0ffee")));
+    assertThat(heard).containsOnly("GET /kv/replica");
+  }
+
+  @Test
+  void anIncompleteOrRedirectedResponseIsNotAReplica() throws Exception {
+    for (String response : List.of("", "{'applied': 7}", "{'data': 1}", "{'applied': 7, 'da")) {
+      assertThat(readReplica(response)).as(response).isInstanceOf(Outcome.Fail.class);
+    }
+    status = 307;
+    assertThat(readReplica("{'applied': 7, 'data': 1}")).isInstanceOf(Outcome.Fail.class);
+    assertThat(heard).containsOnly("GET /kv/replica");
+  }
+
+  @Test
+  void replicasAreComparedOnlyIfTheFileSaysHow() throws Exception {
+    try (ClientFactory clients = clients()) {
+      assertThat(clients.supports()).doesNotContain(ReadReplica.class);
+    }
+    assertThatThrownBy(() -> system(FILE + REPLICA.replace("/applied", "applied")))
+        .hasMessageContaining("'applied' is not a JSON pointer");
   }
 
   /** A hunt asks so which workloads there can be, where no sockets are to be had. */
