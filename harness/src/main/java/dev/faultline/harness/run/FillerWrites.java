@@ -12,24 +12,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /**
- * Writes one extra key as fast as possible while a fault waits for a number of writes. Confined to
- * the scheduler's thread.
+ * Writes extra keys as fast as possible while a fault waits for a number of writes. Confined to the
+ * scheduler's thread.
  *
  * <p>The workload alone would need a minute for thousands of writes, and each would have to be
  * recorded and checked. These writes are not part of the history. Many are in flight at once, so
  * the system handles them in batches that share their messages and syncs.
+ *
+ * <p>A client that cannot pipeline its writes gets a key of its own. Its write may be a transaction
+ * or a compare-and-set, of which only one at a time would succeed on a shared key.
  */
 final class FillerWrites {
 
-  /** No built-in workload reads or watches this key. */
+  /** No built-in workload reads or watches keys that begin with this. */
   static final String KEY = "_filler";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final Duration DEADLINE = Duration.ofSeconds(2);
   private static final int MAX_IN_FLIGHT = 512;
-  private static final int MAX_CLIENTS = 8;
+  private static final int MAX_CLIENTS = 32;
 
   private final Scheduler scheduler;
   private final ClientFactory clients;
@@ -113,22 +117,32 @@ final class FillerWrites {
         Client::close);
   }
 
+  private String unusedKey() {
+    return IntStream.iterate(1, number -> number + 1)
+        .mapToObj(number -> KEY + number)
+        .filter(key -> writers.stream().noneMatch(writer -> writer.key.equals(key)))
+        .findFirst()
+        .orElseThrow();
+  }
+
   /** One client, which is discarded at its first failure. */
   private final class Writer {
 
     private final Client client;
+    private final String key;
     private int pending;
     private boolean isClosed;
 
     Writer(Client client) {
       this.client = client;
+      this.key = client.pipelinesWrites() ? KEY : unusedKey();
     }
 
     void fill() {
       while (!isClosed && needsMore() && (pending == 0 || client.pipelinesWrites())) {
         pending++;
         inFlight++;
-        Operation write = new Operation.Write(KEY, ++nextValue);
+        Operation write = new Operation.Write(key, ++nextValue);
         TimedCall.begin(
             scheduler,
             DEADLINE,
