@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -144,5 +145,21 @@ class FailpointsIT {
   void aStallBlocksOnlyTheCallingThread(String failpoint, String call) throws IOException {
     assertThat(run(failpoint)).hasSize(8).containsSequence("tick", call + ": ok");
     assertThat(folder.resolve("done")).hasContent("123");
+  }
+
+  @Tag("nightly")
+  @ParameterizedTest
+  @CsvSource({"g++ -O2 -pthread, journal.cc", "rustc -O, journal.rs"})
+  void selectsCallsByTheirCxxOrRustFunctions(String compiler, String source) throws Exception {
+    List<String> command = new ArrayList<>(List.of(compiler.split(" ")));
+    command.addAll(List.of("-o", folder.resolve("failpoints").toString()));
+    command.add(ConformanceIT.copy(folder, source).toString());
+    ConformanceIT.build(new ProcessBuilder(command));
+
+    assertThat(run("error before fsync:log:journal.serve/Log.commit call 2"))
+        .containsExactly("committed", "failed", "committed");
+    assertThat(sites.counts())
+        .map(each -> each.site().name().toString().replaceFirst("@.*", ""))
+        .contains("fsync:log:journal.serve/Log.commit");
   }
 }
