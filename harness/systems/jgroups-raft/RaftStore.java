@@ -26,6 +26,8 @@ public class RaftStore {
     server.setExecutor(Executors.newCachedThreadPool());
     server.createContext("/ready", store::ready);
     server.createContext("/map/", store::serve);
+    server.createContext("/replica", store::replica);
+    server.createContext("/snapshot", store::snapshot);
     server.start();
   }
 
@@ -45,6 +47,19 @@ public class RaftStore {
 
   private void ready(HttpExchange exchange) throws IOException {
     answer(exchange, raft.leader() == null ? 503 : 200, "");
+  }
+
+  private void replica(HttpExchange exchange) throws IOException {
+    answer(exchange, 200, "{\"applied\": %d, \"hash\": %d}".formatted(raft.commitIndex(), map.hashCode()));
+  }
+
+  private void snapshot(HttpExchange exchange) throws IOException {
+    try {
+      raft.snapshotAsync().get();
+      answer(exchange, 200, "");
+    } catch (Exception e) {
+      answer(exchange, 500, e.toString());
+    }
   }
 
   private void serve(HttpExchange exchange) throws IOException {

@@ -1,7 +1,9 @@
 name: jgroups-raft
 description: the replicated map of jgroups-raft behind HTTP; its jars are downloaded from Maven Central
 version: 1.1.4.Final
-options: {fsync: "true"}  # whether a server syncs its log before it acknowledges an entry
+options:
+  fsync: "true"  # whether a server syncs its log before it acknowledges an entry
+  log-size: 1000000  # bytes of the log after which a server takes a snapshot
 run: {nodes: 3, faults: [kill, pause], cas: 0}
 
 libraries:
@@ -18,6 +20,7 @@ arguments:
   - -Dhosts={cluster:HOST[PORT]}
   - -Dmembers={cluster:NODE}
   - -Dfsync={fsync}
+  - -Dlog_size={log-size}
   - -cp
   - "{libraries}/*"
   - "{here}/RaftStore.java"
@@ -30,3 +33,12 @@ api: http
 http:
   read: GET /map/{key}
   write: PUT /map/{key} {value}
+  replica: {request: GET /replica, position: /applied, data: /hash}
+
+variants:  # hunts choose one value of each
+  log-size: [default, 2000]
+snapshot-after: {writes: 200, arguments: [log-size=2000]}
+maintenance:
+  snapshot:
+    description: Make one server take a snapshot and truncate its log
+    requests: POST /snapshot

@@ -13,6 +13,7 @@
   <MFC/>
   <FRAG4/>
   <raft.ELECTION/>
-  <raft.RAFT members="${members}" raft_id="${node}" log_dir="${data}" log_use_fsync="${fsync}"/>
+  <raft.RAFT members="${members}" raft_id="${node}" log_dir="${data}" log_use_fsync="${fsync}"
+             max_log_size="${log_size}"/>
   <raft.REDIRECT/>
 </config>

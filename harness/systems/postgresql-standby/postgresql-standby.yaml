@@ -18,3 +18,14 @@ jdbc:
   write: insert into kv values (:key, :value) on conflict (k) do update set v = excluded.v
   cas: update kv set v = :value where k = :key and v = :expected
   append: insert into kv values (:key, :value) on conflict (k) do update set v = kv.v || ' ' || excluded.v
+
+variants:  # hunts choose one value of each
+  --wal-compression: [default, pglz]
+  --hot-standby-feedback: [default, on]
+  --recovery-prefetch: [default, off]
+  --autovacuum-naptime: [default, 1]
+maintenance:  # like all statements, these go to the primary
+  checkpoint: {sql: checkpoint}
+  vacuum: {sql: vacuum freeze kv}
+  rewrite-table: {sql: vacuum full kv}
+  switch-wal: {sql: select pg_switch_wal()}

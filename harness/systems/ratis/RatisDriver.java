@@ -1,6 +1,7 @@
 import dev.faultline.harness.system.FaultedNode;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.Replica;
 import dev.faultline.harness.system.StoreDriver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -73,6 +74,16 @@ public class RatisDriver implements StoreDriver {
         .findFirst().get();
     AtomicBoolean repeats = new AtomicBoolean();
     return new Group(client(group, first.getId(), timeout, repeats), repeats);
+  }
+
+  /** A stale read is answered by the server that it names, from its own state machine. */
+  @Override
+  public Replica readReplica(InetSocketAddress node) throws Exception {
+    try (Group group = (Group) connect(node, Duration.ofSeconds(10))) {
+      Map.Entry<Long, Map<String, String>> state =
+          Group.content(group.client.io().sendStaleRead(Message.EMPTY, 0, group.client.getLeaderId()));
+      return new Replica(state.getKey().toString(), state.getValue());
+    }
   }
 
   @Override

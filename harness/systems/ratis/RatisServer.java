@@ -120,6 +120,13 @@ public class RatisServer extends BaseStateMachine {
     return CompletableFuture.completedFuture(message(found));
   }
 
+  /** Returns the index of the last entry that this server has applied, and all its data. */
+  @Override
+  public synchronized CompletableFuture<Message> queryStale(Message question, long minIndex) {
+    return CompletableFuture.completedFuture(
+        message(new AbstractMap.SimpleEntry<>(getLastAppliedTermIndex().getIndex(), texts)));
+  }
+
   /** Answers whether the change was made. */
   @Override
   public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {

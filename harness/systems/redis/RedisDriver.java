@@ -1,4 +1,4 @@
-import dev.faultline.harness.system.LockDriver;
+import dev.faultline.harness.system.*;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -6,10 +6,13 @@ import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.regex.*;
 import redis.clients.jedis.Jedis;
 import redis.clients.jedis.Transaction;
 import redis.clients.jedis.exceptions.JedisDataException;
+import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.params.ScanParams;
 import redis.clients.jedis.params.SetParams;
 import redis.clients.jedis.resps.ScanResult;
@@ -21,6 +24,7 @@ import redis.clients.jedis.resps.ScanResult;
 public class RedisDriver implements LockDriver {
 
   private static final int QUESTION_MILLIS = 1_000;
+  private static final Pattern REPLICA = Pattern.compile("ip=([^,]+),port=(\\d+)");
 
   private final AtomicLong leases = new AtomicLong();
 
@@ -78,12 +82,12 @@ public class RedisDriver implements LockDriver {
   }
 
   private static Path directory(Jedis process) {
-    return Path.of(info(process, "config_file")).getParent();
+    return Path.of(info(process, "server", "config_file")).getParent();
   }
 
-  private static String info(Jedis process, String name) {
+  private static String info(Jedis process, String section, String name) {
     String line =
-        process.info("server").lines().filter(one -> one.startsWith(name + ":")).findFirst().get();
+        process.info(section).lines().filter(one -> one.startsWith(name + ":")).findFirst().get();
     return line.substring(line.indexOf(':') + 1);
   }
 
@@ -92,7 +96,67 @@ public class RedisDriver implements LockDriver {
   public Optional<String> version(Map<String, InetSocketAddress> nodes) {
     InetSocketAddress first = nodes.values().iterator().next();
     try (Jedis server = nodes.size() == 1 ? at(first, QUESTION_MILLIS) : master(first, QUESTION_MILLIS)) {
-      return Optional.of(info(server, "redis_version"));
+      return Optional.of(info(server, "server", "redis_version"));
+    }
+  }
+
+  /** Connects to the server next to the Sentinel {@code node}, which must be the master or one of its replicas. */
+  private static Jedis localServer(InetSocketAddress node) throws ConnectException {
+    try (Jedis sentinel = at(node, QUESTION_MILLIS);
+        Jedis master = master(node, QUESTION_MILLIS)) {
+      if (directory(master).equals(directory(sentinel))) {
+        return master(node, QUESTION_MILLIS);
+      }
+      // The master knows its replicas up to ten seconds before the Sentinels do.
+      for (Matcher known = REPLICA.matcher(master.info("replication")); known.find(); ) {
+        Jedis server = new Jedis(known.group(1), Integer.parseInt(known.group(2)), QUESTION_MILLIS);
+        if (directory(server).equals(directory(sentinel))) {
+          return server;
+        }
+        server.close();
+      }
+    }
+    throw new ConnectException("the node's server is not connected to the master");
+  }
+
+  /**
+   * The replication offset keeps growing in an idle cluster, because Sentinels publish messages. A server that has
+   * reached the master's offset therefore reports only the ID of the replication history as its position.
+   */
+  @Override
+  public Replica readReplica(InetSocketAddress node) throws ConnectException {
+    try (Jedis master = master(node, QUESTION_MILLIS);
+        Jedis server = localServer(node)) {
+      long newest = Long.parseLong(info(master, "replication", "master_repl_offset"));
+      long applied = Long.parseLong(info(server, "replication", "master_repl_offset"));
+      String history = info(server, "replication", "master_replid");
+      boolean isCurrent = applied >= newest && history.equals(info(master, "replication", "master_replid"));
+      Map<String, String> contents = new TreeMap<>();
+      for (String key : server.keys("*")) {
+        if (server.pttl(key) == -1) { // Each server hides an expired lock by its own clock.
+          contents.put(key, server.get(key));
+        }
+      }
+      return new Replica(history.substring(0, 8) + (isCurrent ? "" : "+" + applied), contents);
+    }
+  }
+
+  @Override
+  public List<Maintenance> faults() {
+    return List.of(
+        new Administration("aof-rewrite", "Rewrite one server's append-only file", Jedis::bgrewriteaof),
+        new Administration("save", "Write a snapshot of one server's data", Jedis::bgsave));
+  }
+
+  private record Administration(String name, String description, Consumer<Jedis> command) implements Maintenance {
+
+    @Override
+    public void begin(FaultedNode node) throws RejectedException {
+      try (Jedis server = localServer(node.addresses().client())) {
+        command.accept(server);
+      } catch (ConnectException | JedisException e) {
+        throw new RejectedException(e.toString());
+      }
     }
   }
 

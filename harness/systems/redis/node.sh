@@ -7,6 +7,13 @@ shift 5
 for program in redis-server redis-sentinel; do
   command -v $program >/dev/null || { echo "$program is not installed (Debian: apt install $program)" >&2; exit 4; }
 done
+for word; do # Redis expects --NAME VALUE instead of --NAME=VALUE.
+  shift
+  case $word in
+  --*=*) set -- "$@" "${word%%=*}" "${word#*=}" ;;
+  *) set -- "$@" "$word" ;;
+  esac
+done
 mkdir -p "$data"
 cd "$data"
 if [ ! -e sentinel.conf ]; then

@@ -9,3 +9,11 @@ run: {nodes: 3, faults: none}
 
 libraries: ["redis.clients:jedis:7.5.3"]
 client: RedisDriver.java
+
+variants:  # hunts choose one value of each; the driver adds maintenance operations
+  --appendfsync: [default, always]
+  --aof-use-rdb-preamble: [default, no]
+  --auto-aof-rewrite-min-size: [default, 8kb]
+  --repl-diskless-sync: [default, no]
+  --repl-diskless-load: [default, swapdb]
+snapshot-after: {writes: 1200, arguments: [--repl-backlog-size=16kb]}

@@ -5,7 +5,7 @@ import java.util.*;
 import java.util.concurrent.*;
 import org.apache.zookeeper.*;
 import org.apache.zookeeper.admin.ZooKeeperAdmin;
-import org.apache.zookeeper.data.Stat;
+import org.apache.zookeeper.data.*;
 
 /** Speaks to ZooKeeper with its own client: a znode for each key, and one for a lock that is taken. */
 public class ZooKeeperDriver implements LockDriver {
@@ -76,6 +76,62 @@ public class ZooKeeperDriver implements LockDriver {
       }
       return new Replica("0x" + Long.toHexString(position), contents);
     }
+  }
+
+  @Override
+  public List<Maintenance> faults() {
+    return List.of(
+        new Administration("acl-change", "Give the newest znodes a new ACL", ZooKeeperDriver::changeAcl),
+        new Administration("quota-change", "Set or remove a quota on the newest znodes", ZooKeeperDriver::changeQuota));
+  }
+
+  private interface Change {
+    void apply(ZooKeeper server, String path) throws Exception;
+  }
+
+  /** Changes the metadata of a few znodes, which snapshots must keep consistent with their data. */
+  private record Administration(String name, String description, Change change) implements Maintenance {
+
+    private static final int MAX_ZNODES = 4;
+
+    @Override
+    public void begin(FaultedNode node) throws Exception {
+      Znodes znodes;
+      try {
+        znodes = (Znodes) new ZooKeeperDriver().connect(node.addresses().client(), Duration.ofSeconds(2));
+      } catch (ConnectException e) {
+        throw new RejectedException(e.getMessage());
+      }
+      try (znodes) {
+        List<String> names = new ArrayList<>(znodes.server.getChildren("/", false));
+        names.remove("zookeeper");
+        names.sort(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()).reversed());
+        for (String name : names.subList(0, Math.min(MAX_ZNODES, names.size()))) {
+          change.apply(znodes.server, "/" + name);
+        }
+      }
+    }
+  }
+
+  /** Everyone keeps all permissions. The additional entry only makes the ACL differ from earlier ones. */
+  private static void changeAcl(ZooKeeper server, String path) throws Exception {
+    List<ACL> acl = new ArrayList<>(ZooDefs.Ids.OPEN_ACL_UNSAFE);
+    acl.add(new ACL(ZooDefs.Perms.READ, new Id("digest", "reader:" + server.getSessionId())));
+    server.setACL(path, acl, -1);
+  }
+
+  /** A server counts the bytes of a znode that has a quota, but only warns when they exceed it. */
+  private static void changeQuota(ZooKeeper server, String path) throws Exception {
+    String quota = Quotas.quotaZookeeper + path;
+    String limits = quota + "/" + Quotas.limitNode;
+    String usage = quota + "/" + Quotas.statNode;
+    server.multi(server.exists(quota, false) == null
+        ? List.of(create(quota, ""), create(limits, "count=-1,bytes=1000000"), create(usage, "count=0,bytes=0"))
+        : List.of(Op.delete(limits, -1), Op.delete(usage, -1), Op.delete(quota, -1)));
+  }
+
+  private static Op create(String path, String text) {
+    return Op.create(path, text.getBytes(), ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
   }
 
   private record Znodes(ZooKeeper server, boolean syncs) implements VersionedStore {

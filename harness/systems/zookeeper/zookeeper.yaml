@@ -4,6 +4,11 @@ version: 3.9.4
 options:
   sync: yes  # whether clients call sync() before they read
   members: false  # whether servers can be replaced; true with --faults member
+  snap-count: 100000  # transactions between snapshots
+  snapshot-compression: ""  # or gz, snappy
+  preallocation: 65536  # kilobytes by which a log file grows
+  flush-delay: 0  # milliseconds that a sync waits for more transactions
+  async-sending: false  # whether followers send to the leader from a separate thread
 run: {nodes: 3, faults: [kill, pause, partition]}
 
 libraries:
@@ -40,6 +45,19 @@ files:
     reconfigEnabled={members}
     skipACL=yes
     4lw.commands.whitelist=srvr
+    snapCount={snap-count}
+    snapshot.compression.method={snapshot-compression}
+    preAllocSize={preallocation}
+    flushDelay={flush-delay}
+    learner.asyncSending={async-sending}
     {cluster:server.INDEX=HOST:QUORUM:PORT}
 members: {}  # the driver implements membership changes
 client: ZooKeeperDriver.java
+
+variants:  # hunts choose one value of each; the driver adds maintenance operations
+  snap-count: [default, 50, 300]
+  snapshot-compression: [default, default, gz]
+  preallocation: [8, 1024]
+  flush-delay: [default, default, 5]
+  async-sending: [default, default, true]
+snapshot-after: {writes: 550}  # a leader keeps its last 500 transactions in memory
