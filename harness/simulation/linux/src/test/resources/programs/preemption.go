@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"sync/atomic"
+	"syscall"
 	"time"
 )
 
@@ -22,7 +23,19 @@ func wait(name string, loop func(*int32)) {
 	fmt.Println(name, time.Since(start).Milliseconds())
 }
 
+// Prints how many thousand iterations a loop needs for each 100 ms, if other calls interrupt its polling.
+func interrupted() {
+	count := 0
+	for start := time.Now(); time.Since(start) < time.Second; count++ {
+		if count%50000 == 0 {
+			syscall.Getuid()
+		}
+	}
+	fmt.Println("interrupted", count/10000)
+}
+
 func main() {
+	interrupted()
 	wait("load", func(flag *int32) {
 		for atomic.LoadInt32(flag) == 0 {
 		}

@@ -207,7 +207,7 @@ class ConformanceIT {
     OneProgram first = OneProgram.run(folder, 1, program);
 
     assertThat(first.output().lines())
-        .hasSize(4)
+        .hasSize(5)
         .allMatch(line -> Integer.parseInt(line.replaceAll("\\D", "")) < 1_000);
     assertThat(OneProgram.run(folder, 1, program)).isEqualTo(first);
   }

@@ -25,6 +25,7 @@ public final class LinuxProcess {
   private int addressSpace;
 
   private final List<LinuxThread> threads = new ArrayList<>();
+  private final ClockLoopBackoff clockLoops = new ClockLoopBackoff();
   private final List<SignalFd> signalFds = new ArrayList<>();
   private final List<PidFd> pidFds = new ArrayList<>();
   private final TreeMap<Integer, SignalTimers.Timer> timers = new TreeMap<>();
@@ -331,5 +332,9 @@ public final class LinuxProcess {
 
   public void markReaped() {
     isReaped = true;
+  }
+
+  ClockLoopBackoff clockLoops() {
+    return clockLoops;
   }
 }

@@ -252,12 +252,20 @@ public final class LinuxThread implements Call {
 
   /** Returns how long the thread must sleep after its call has returned {@code result}, or 0. */
   long pollingDelay(long result) {
-    boolean wasDelayed = polling.isDelaying();
+    boolean wasDelayed = isPolling();
     long delayNanos = syscall == null ? 0 : polling.delayAfter(syscall, result, hasBlocked);
+    if (syscall == SystemCall.CLOCK_GETTIME && process.isGo()) {
+      delayNanos =
+          Math.max(delayNanos, process.clockLoops().delayAfterCall(world.scheduler().nowNanos()));
+    }
     if (delayNanos > 0 && !wasDelayed) { // A goroutine that polls has to be preempted.
       process.threads().forEach(LinuxThread::cutBackoffShort);
     }
     return delayNanos;
+  }
+
+  private boolean isPolling() {
+    return polling.isDelaying() || process.clockLoops().isDelaying(world.scheduler().nowNanos());
   }
 
   /** Marks the call as blocked. Returns true unless it was blocked already. */
@@ -460,9 +468,7 @@ public final class LinuxThread implements Call {
    * notices a blocked call at its second check. Each invocation counts as a check.
    */
   private boolean needsSysmon() {
-    return isSpinning
-        || polling.isDelaying()
-        || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
+    return isSpinning || isPolling() || (isBlocked() && !isIdleWait() && polls++ < PROMPT_POLLS);
   }
 
   /** Ends an extended sleep within a millisecond, because a sibling has blocked or is spinning. */

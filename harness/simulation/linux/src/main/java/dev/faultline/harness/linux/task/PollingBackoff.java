@@ -132,8 +132,11 @@ final class PollingBackoff {
       polls++;
       return 0;
     }
-    delayNanos =
-        Math.clamp(delayNanos + delayNanos / GROWTH_DIVISOR, FIRST_DELAY_NANOS, MAX_DELAY_NANOS);
+    delayNanos = nextDelay(delayNanos);
     return delayNanos;
+  }
+
+  static long nextDelay(long nanos) {
+    return Math.clamp(nanos + nanos / GROWTH_DIVISOR, FIRST_DELAY_NANOS, MAX_DELAY_NANOS);
   }
 }
