@@ -146,7 +146,9 @@ final class Experiments {
       if (run.isEmpty()) {
         return false;
       }
-      boolean hasFailed = matcher.hasSymptom(run.get().results());
+      boolean hasFailed =
+          matcher.hasSymptom(
+              FindingMatcher.withLogs(run.get().history(), run.get().results(), directory));
       boolean isInvalid = run.get().verdict() instanceof Verdict.Invalid;
       variation.count(hasFailed, isInvalid);
       if (hasFailed || !isInvalid) {
