@@ -60,4 +60,5 @@ variants:  # hunts choose one value of each; the driver adds maintenance operati
   preallocation: [8, 1024]
   flush-delay: [default, default, 5]
   async-sending: [default, default, true]
-snapshot-after: {writes: 550}  # a leader keeps its last 500 transactions in memory
+# A leader keeps its last 500 transactions in memory, and sends older ones from disk unless they span several log files.
+snapshot-after: {writes: 550, arguments: [snap-count=50]}
