@@ -90,6 +90,7 @@ final class Capture implements Tracer {
         && !event.node().equals(ClientHost.NAME)
         && (event instanceof TraceEvent.SegmentSent
             || event instanceof TraceEvent.FileChanged
+            || event instanceof TraceEvent.FileRenamed
             || event instanceof TraceEvent.SyncBegan);
   }
 

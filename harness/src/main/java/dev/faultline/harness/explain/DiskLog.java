@@ -23,6 +23,7 @@ final class DiskLog {
   private static final int MAX_SHOWN_RANGES = 3;
   private static final String SYNC = "sync";
   private static final String WRITE = "write";
+  private static final String RENAME = "rename";
 
   /** A change to a file, or a sync. */
   static final class Call {
@@ -39,6 +40,9 @@ final class DiskLog {
     @Nullable Long endNanos;
 
     boolean hasFailed;
+
+    /** For a rename, the earlier name of {@link #file}. */
+    private String oldName = "";
 
     private Call(Capture.Entry entry, String name, String file, long offset, long length) {
       this.order = entry.order();
@@ -60,7 +64,7 @@ final class DiskLog {
     }
 
     boolean isRename() {
-      return name.equals("rename");
+      return name.equals(RENAME);
     }
 
     /** Returns whether this is a sync that had succeeded by the time {@code by}. */
@@ -73,7 +77,7 @@ final class DiskLog {
         case WRITE ->
             "write %s, %s at offset %d".formatted(file, NumberText.count(length, "byte"), offset);
         case "resize" -> "resize %s to %s".formatted(file, NumberText.count(offset, "byte"));
-        case "rename" -> "rename a file to " + file;
+        case RENAME -> "rename %s to %s".formatted(oldName, file);
         case SYNC ->
             endNanos == null
                 ? "sync " + file + ", never returns"
@@ -108,6 +112,10 @@ final class DiskLog {
         case TraceEvent.FileChanged change ->
             calls.add(
                 new Call(entry, change.call(), change.file(), change.offset(), change.length()));
+        case TraceEvent.FileRenamed rename -> {
+          calls.add(new Call(entry, RENAME, rename.to(), 0, 0));
+          calls.getLast().oldName = rename.from();
+        }
         case TraceEvent.SyncBegan sync -> {
           calls.add(new Call(entry, SYNC, sync.file(), 0, 0));
           pendingSyncs.put(sync.node() + " " + sync.id(), calls.getLast());
@@ -161,13 +169,41 @@ final class DiskLog {
   boolean isSyncedBy(Call change, long nanos) {
     int slash = change.file.lastIndexOf('/');
     String directory = slash < 0 ? "." : change.file.substring(0, slash);
-    return calls.subList(calls.indexOf(change), calls.size()).stream()
-        .takeWhile(call -> call.nanos <= nanos)
-        .anyMatch(call ->
-            call.node.equals(change.node)
-                && (call.file.equals(change.file)
-                    || (change.isRename() && call.file.equals(directory)))
-                && call.hasSucceededBy(nanos));
+    String name = change.file;
+    for (Call call : between(change.node, change.nanos, nanos)) {
+      if (call.order <= change.order) {
+        continue;
+      }
+      if (call.isRename()) {
+        name = renamed(name, call.oldName, call.file).orElse(name);
+      } else if (call.hasSucceededBy(nanos)
+          && (call.file.equals(name) || (change.isRename() && call.file.equals(directory)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns {@code path} after {@code from} became {@code to}; empty if it is not affected. */
+  private static Optional<String> renamed(String path, String from, String to) {
+    return (path + "/").startsWith(from + "/")
+        ? Optional.of(to + path.substring(from.length()))
+        : Optional.empty();
+  }
+
+  /** Returns the calls on the file that is finally named {@code file}, under any of its names. */
+  private static List<Call> callsOn(String file, List<Call> recent) {
+    List<Call> latestFirst = new ArrayList<>();
+    String name = file;
+    for (Call call : recent.reversed()) {
+      Optional<String> earlier =
+          call.isRename() ? renamed(name, call.file, call.oldName) : Optional.empty();
+      if (earlier.isPresent() || call.file.equals(name)) {
+        latestFirst.add(call);
+      }
+      name = earlier.orElse(name);
+    }
+    return latestFirst.reversed();
   }
 
   private void addPowerLoss(long nanos, String node, List<FileLoss> files) {
@@ -186,7 +222,7 @@ final class DiskLog {
   }
 
   private static Loss loss(FileLoss file, List<Call> recent, long nanos) {
-    List<Call> ofFile = recent.stream().filter(call -> call.file.equals(file.file())).toList();
+    List<Call> ofFile = callsOn(file.file(), recent);
     int durable = 0;
     for (int i = 0; i < ofFile.size(); i++) {
       durable = ofFile.get(i).hasSucceededBy(nanos) ? i + 1 : durable;
@@ -216,7 +252,7 @@ final class DiskLog {
             ByteText.of(file.sample()),
             change.map(call -> call.nanos).orElse(null),
             sync.map(call -> call.nanos).orElse(null),
-            describe(file) + describeCalls(change, sync));
+            describe(file) + describeCalls(file.file(), change, sync));
     return new Loss(lost, change, sync);
   }
 
@@ -259,12 +295,17 @@ final class DiskLog {
                 file.sizeBefore() == file.sizeAfter() ? "" : " " + size);
   }
 
-  private static String describeCalls(Optional<Call> change, Optional<Call> sync) {
+  private static String describeCalls(String file, Optional<Call> change, Optional<Call> sync) {
     String first =
         change
             .map(call ->
-                " The first lost change is a %s at %s s."
-                    .formatted(call.name, NumberText.seconds(call.nanos)))
+                " The first lost change is a %s at %s s%s."
+                    .formatted(
+                        call.name,
+                        NumberText.seconds(call.nanos),
+                        call.isRename() || call.file.equals(file)
+                            ? ""
+                            : ", when the file was named " + call.file))
             .orElse("");
     return first
         + sync.map(call ->

@@ -65,11 +65,14 @@ public final class CrashModel implements Closeable {
     /**
      * Called before a change.
      *
-     * @param call {@code write}, {@code resize}, {@code create}, {@code remove} or {@code rename}
-     * @param file the path that the caller gave; for a rename, the new one
+     * @param call {@code write}, {@code resize}, {@code create} or {@code remove}
+     * @param file the path that the caller gave
      * @param offset the start of a write, or the new size of a resized file
      */
     void beforeChange(String call, Path file, long offset, long length) throws IOException;
+
+    /** Called before a file or directory is renamed. */
+    default void beforeRename(Path from, Path to) throws IOException {}
   }
 
   private sealed interface Part {}
@@ -234,7 +237,7 @@ public final class CrashModel implements Closeable {
   private void beforeRename(Path from, Path to, boolean isExchange) throws IOException {
     settle();
     if (isEntry(from) && isEntry(to)) {
-      listener.beforeChange("rename", to, 0, 0);
+      listener.beforeRename(from, to);
       entries.beforeRename(from, to, isExchange);
     } else if (isEntry(from) || isEntry(to)) {
       entries.commit(entries.mark()); // It cannot be undone, so neither can anything before it.

@@ -52,12 +52,14 @@ public sealed interface TraceEvent extends NodeEvent {
   /**
    * A program is about to change a file or directory.
    *
-   * @param call {@code write}, {@code resize}, {@code create}, {@code remove} or {@code rename}
-   * @param file the changed file; for a rename, its new name
+   * @param call {@code write}, {@code resize}, {@code create} or {@code remove}
    * @param offset the start of a write, or the new size after a resize
    */
   record FileChanged(long nanos, String node, String call, String file, long offset, long length)
       implements TraceEvent {}
+
+  /** A program is about to rename a file or directory. */
+  record FileRenamed(long nanos, String node, String from, String to) implements TraceEvent {}
 
   /**
    * A program began to sync a file or directory.

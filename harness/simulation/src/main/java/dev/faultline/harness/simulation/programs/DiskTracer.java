@@ -41,6 +41,11 @@ final class DiskTracer implements CrashModel.Listener {
         new TraceEvent.FileChanged(now.getAsLong(), node, call, name(file), offset, length));
   }
 
+  @Override
+  public void beforeRename(Path from, Path to) throws IOException {
+    tracer.happened(new TraceEvent.FileRenamed(now.getAsLong(), node, name(from), name(to)));
+  }
+
   /** Returns the name in the data directory of a path, which may be a link in {@code /proc}. */
   private String name(Path path) throws IOException {
     Path file =
