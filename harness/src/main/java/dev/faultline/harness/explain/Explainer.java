@@ -3,6 +3,7 @@ package dev.faultline.harness.explain;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.explain.wire.ByteText;
@@ -147,7 +148,7 @@ public final class Explainer {
             points,
             Onset.describe(points),
             trace.isEmpty() ? null : trace.get().select(callTrees, exported),
-            logs.select(violation.nodes()));
+            logs.select(violation.nodes(), violation.finding().is(LogsChecker.Trouble.EXITED)));
     JsonFiles.write(files.explanation(), explanation);
     RunPage.write(report.directory().reportHtml(), report.finished());
     return explanation;

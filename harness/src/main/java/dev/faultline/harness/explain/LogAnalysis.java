@@ -45,6 +45,9 @@ final class LogAnalysis {
           "^(PANIC|FATAL)\\b|(^|\\s)(panic: |fatal error: )|panicked at |Exception in thread "
               + "|^Traceback \\(most recent|Assertion .* failed|terminate called |Segmentation fault");
 
+  /** A frame of a Java stack trace. */
+  private static final Pattern JAVA_FRAME = Pattern.compile("\\s+at \\S+\\(.*\\).*");
+
   /** The masked lines of some runs, each counted once per run. */
   private static final class Sample {
     final Multiset<String> lines = HashMultiset.create(); // Never iterated.
@@ -117,15 +120,16 @@ final class LogAnalysis {
    * Returns the selected lines.
    *
    * @param suspects the nodes whose last lines matter most; if empty, all nodes
+   * @param haveCrashed whether the violation is that they crashed
    */
-  Logs select(List<String> suspects) {
+  Logs select(List<String> suspects, boolean haveCrashed) {
     // Runs that lack a fault also lack the routine lines about it, so branches are the better
     // control.
     Sample passing = passingBranches.runs > 0 ? passingBranches : passingWithoutFault;
     List<Panic> panics =
         nodes.stream()
             .sorted(Comparator.comparing(node -> !suspects.contains(node)))
-            .flatMap(node -> lastPanic(node).stream())
+            .flatMap(node -> lastPanic(node, haveCrashed && suspects.contains(node)).stream())
             .limit(MAX_PANICS)
             .toList();
     return new Logs(
@@ -140,8 +144,12 @@ final class LogAnalysis {
     return lines.stream().filter(line -> line.node().equals(node)).toList();
   }
 
-  /** Returns a node's last panic. One panic can have several lines that look like its first. */
-  private Optional<Panic> lastPanic(String node) {
+  /**
+   * Returns a node's last panic. One panic can have several lines that look like its first. Java
+   * servers usually log the exception that stops them like any other, so for a node that crashed
+   * without a panic, this is its last exception.
+   */
+  private Optional<Panic> lastPanic(String node, boolean hasCrashed) {
     List<LogLine> own = linesOf(node);
     int first = -1;
     for (int i = 0; i < own.size(); i++) {
@@ -149,6 +157,9 @@ final class LogAnalysis {
       if (!continuesPanic && PANIC.matcher(own.get(i).text()).find()) {
         first = i;
       }
+    }
+    if (first < 0 && hasCrashed) {
+      first = lastException(own);
     }
     if (first < 0) {
       return Optional.empty();
@@ -163,6 +174,18 @@ final class LogAnalysis {
                 .filter(text -> !text.isBlank())
                 .limit(MAX_PANIC_LINES)
                 .toList()));
+  }
+
+  /** Returns the index of the first line of the last Java stack trace; -1 if there is none. */
+  private static int lastException(List<LogLine> log) {
+    for (int i = log.size() - 2; i >= 0; i--) {
+      String text = log.get(i).text();
+      boolean isInsideTrace = text.stripLeading().length() < text.length() || text.startsWith("Caused by");
+      if (!isInsideTrace && JAVA_FRAME.matcher(log.get(i + 1).text()).matches()) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /** Lines without a timestamp, such as those of a stack trace, have that of the previous line. */

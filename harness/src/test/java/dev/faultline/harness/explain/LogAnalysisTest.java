@@ -39,13 +39,13 @@ class LogAnalysisTest {
     analysis.addRun(logs(STARTED + SKIPPED.replace("17", "4") + RESTARTED), true, false);
     analysis.addRun(logs(STARTED), false, true);
 
-    assertThat(analysis.select(N1).distinctive())
+    assertThat(analysis.select(N1, false).distinctive())
         .map(each -> each.line().text())
         .containsExactly("restarted", "skipped entry 17");
 
     analysis.addRun(logs(STARTED.replace("20001", "20011") + RESTARTED), false, false);
 
-    Logs logs = analysis.select(N1);
+    Logs logs = analysis.select(N1, false);
     assertThat(logs.distinctive())
         .map(each -> each.line().text() + ": " + each.failingRuns() + ", " + each.passingRuns())
         .containsExactly("skipped entry 17: 2, 0");
@@ -63,7 +63,7 @@ class LogAnalysisTest {
         """
             + "raft.(*raftLog).commitTo()\n\tlog.go:237\n".repeat(50);
 
-    Logs logs = analysis(STARTED + panic + "00:00:02.950 stopping\n").select(N1);
+    Logs logs = analysis(STARTED + panic + "00:00:02.950 stopping\n").select(N1, false);
 
     assertThat(logs.panics().getFirst().lines())
         .startsWith(
@@ -74,5 +74,27 @@ class LogAnalysisTest {
     assertThat(logs.recent())
         .map(LogLine::text)
         .containsExactly("started on port 20001", "stopping");
+  }
+
+  @Test
+  void showsTheLastJavaExceptionOnlyOfANodeThatCrashed() throws IOException {
+    LogAnalysis analysis =
+        analysis(
+            """
+            00:00:01.000 WARN the peer closed the connection
+            java.io.EOFException
+            \tat kv.Peer.read(Peer.java:10)
+            00:00:02.900 ERROR cannot continue
+            java.lang.IllegalStateException: entry 7 is missing
+            \tat kv.Log.apply(Log.java:31)
+            Caused by: java.io.IOException: short read
+            \tat kv.Log.read(Log.java:12)
+            00:00:02.950 INFO exiting
+            """);
+
+    assertThat(analysis.select(N1, true).panics().getFirst().lines())
+        .hasSize(4)
+        .startsWith("java.lang.IllegalStateException: entry 7 is missing");
+    assertThat(analysis.select(N1, false).panics()).isEmpty();
   }
 }
