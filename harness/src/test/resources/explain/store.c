@@ -57,9 +57,13 @@ static void handle_get(int fd, const char *key) {
   respond(fd, *value ? 200 : 404, value);
 }
 
+/* With a second argument, the server crashes after that many requests. */
+static int requests, max_requests;
+
 static void count_request(void) {
-  static int requests;
-  requests++;
+  if (++requests != max_requests) return;
+  fprintf(stderr, "FATAL: too many requests\n");
+  abort();
 }
 
 static int serve(int fd) {
@@ -76,6 +80,7 @@ int main(int argc, char **argv) {
   struct sockaddr_in address = {AF_INET, htons(atoi(strchr(argv[1], ':') + 1)), {htonl(INADDR_LOOPBACK)}};
   struct pollfd fds[MAX_CONNECTIONS] = {{socket(AF_INET, SOCK_STREAM, 0), POLLIN}};
   int count = 1, on = 1;
+  max_requests = argc > 2 ? atoi(argv[2]) : 0;
   recover();
   setsockopt(fds[0].fd, SOL_SOCKET, SO_REUSEADDR, &on, sizeof on);
   if (bind(fds[0].fd, (struct sockaddr *) &address, sizeof address) || listen(fds[0].fd, 16)) return 1;

@@ -180,7 +180,8 @@ final class LogAnalysis {
   private static int lastException(List<LogLine> log) {
     for (int i = log.size() - 2; i >= 0; i--) {
       String text = log.get(i).text();
-      boolean isInsideTrace = text.stripLeading().length() < text.length() || text.startsWith("Caused by");
+      boolean isInsideTrace =
+          text.stripLeading().length() < text.length() || text.startsWith("Caused by");
       if (!isInsideTrace && JAVA_FRAME.matcher(log.get(i + 1).text()).matches()) {
         return i;
       }

@@ -118,6 +118,19 @@ class ExplainIT {
   }
 
   @Test
+  void aCrashWithALoggedErrorRecursWhenTheRunIsMinimizedAndVaried() throws Exception {
+    assertThat(
+            faultline(
+                "run --system=store.yaml --cluster=simulated --arguments=5 --faults=none --duration=500ms"
+                    + " --rate=50 --seed=1 --progress=none --out=crashes"))
+        .contains("Node crashed");
+
+    assertThat(faultline("explain latest --time-limit=20m --out=crashes"))
+        .containsIgnoringWhitespaces(
+            "minimized to", "Every branch fails", "uncaught exception: FATAL: too many requests");
+  }
+
+  @Test
   void tsharkReadsEveryRequestInTheCapture() throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/tshark")), "tshark is not installed");
     String pcap = run.resolve("messages.pcap").toString();
