@@ -11,6 +11,9 @@ import java.util.stream.IntStream;
 /** Two consecutive branch points between which the failure rate rises. */
 record Onset(BranchPoint before, BranchPoint after) {
 
+  /** With fewer branches, a failure that occurs in one of five could well show in none. */
+  private static final int MIN_RUNS = 14;
+
   /**
    * Returns the pair with the largest rise, or the earliest of those; empty if there is no rise.
    */
@@ -31,6 +34,9 @@ record Onset(BranchPoint before, BranchPoint after) {
       return "";
     }
     FailureRate all = total(points);
+    if (all.runs() < MIN_RUNS) {
+      return "%s branches fail. That is too few runs for a conclusion.".formatted(all.counts());
+    }
     if (all.failures() == all.runs()) {
       return "Every branch fails, so there is no sign that the failure depends on timing.";
     }
