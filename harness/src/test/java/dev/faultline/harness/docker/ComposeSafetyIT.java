@@ -14,9 +14,13 @@ import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.ledger.RunLedger;
 import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.nemeses.Corruption;
+import dev.faultline.nemeses.Damage;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
@@ -25,9 +29,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -193,6 +200,78 @@ class ComposeSafetyIT {
     }
   }
 
+  /** Overwrites every file that it is offered, and reports the first one. */
+  private static final class Overwrite implements Corruption {
+    final List<String> offered = new ArrayList<>();
+
+    @Override
+    public void backUp(Path directory) {}
+
+    @Override
+    public Optional<Damage> apply(Path directory) throws IOException {
+      try (Stream<Path> files = Files.walk(directory)) {
+        for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+          Files.writeString(file, "damaged\n");
+          offered.add(directory.relativize(file).toString());
+        }
+      }
+      return offered.stream().findFirst().map(file -> new Damage(file, List.of(), "overwritten"));
+    }
+
+    @Override
+    public boolean includes(String file) {
+      return true;
+    }
+
+    @Override
+    public RandomGenerator random() {
+      return new SplittableRandom(1);
+    }
+  }
+
+  @Tag("nightly")
+  @Test
+  void corruptionReachesOnlyTheRunsCopyOfANodesOwnDataWhichAnUpgradeKeeps() throws Exception {
+    write("data/own", "own\n");
+    write("conf/settings", "settings\n");
+    write("keys/key", "key\n");
+    Files.createSymbolicLink(project.resolve("data/link"), Path.of("/keys/key"));
+    String file =
+        """
+        services:
+          app:
+            image: faultline/net:latest
+            command:
+              - sh
+              - -c
+              - |
+                echo start >>/common/starts
+                echo $$(cat /data/own /data/conf/settings /keys/key /common/starts); exec sleep 1000000
+            volumes: ['./data:/data', './conf:/data/conf:ro', './keys:/keys', 'common:/common']
+          peer:
+            image: faultline/net:latest
+            command: sleep 1000000
+            volumes: ['./keys:/keys', 'common:/common']
+        volumes: {common: {}}
+        """;
+    Path log = project.resolve("logs/app/node.log");
+    Overwrite corruption = new Overwrite();
+    try (ManagedCluster cluster = create(file, List.of("app", "peer"), /* hasUpgrade= */ true)) {
+      join(cluster.startAll());
+      await().atMost(Duration.ofSeconds(60)).until(() -> Files.readString(log).endsWith("start\n"));
+      join(cluster.kill("app"));
+      assertThat(join(cluster.corrupt("app", corruption))).isPresent();
+      join(cluster.install("app", true));
+      join(cluster.start("app"));
+      await().atMost(Duration.ofSeconds(60)).until(() -> Files.readAllLines(log).size() == 2);
+    }
+    assertThat(corruption.offered).containsExactly("data/own");
+    assertThat(log).hasContent("own settings key start\ndamaged settings key start start");
+    assertThat(project.resolve("data/own")).hasContent("own");
+    assertThat(project.resolve("conf/settings")).hasContent("settings");
+    assertThat(project.resolve("keys/key")).hasContent("key");
+  }
+
   /** Returns the log of the service {@code app}, once it has printed "done". */
   private String run(String file) throws Exception {
     Path log = project.resolve("logs/app/node.log");
@@ -206,18 +285,27 @@ class ComposeSafetyIT {
   }
 
   private ManagedCluster create(String text) throws Exception {
+    return create(text, List.of("app"), /* hasUpgrade= */ false);
+  }
+
+  private ManagedCluster create(String text, List<String> nodes, boolean hasUpgrade)
+      throws Exception {
     Path file = Files.writeString(project.resolve("compose.yaml"), text);
+    SystemUnderTest system =
+        ComposeFile.read(file, List.of("HERE=" + project)).system(getClass().getClassLoader());
+    Upgrade toSameImage = new Upgrade(system, SystemOptions.STANDARD, "old", "new", nodes);
     return DockerCluster.create(
         new ClusterLayout(
-            ComposeFile.read(file, List.of("HERE=" + project)).system(getClass().getClassLoader()),
+            system,
             SystemOptions.STANDARD,
-            List.of("app"),
+            nodes,
             LinkBackend.PACKETS,
             1,
             project.resolve("run-data"),
             project.resolve("logs"),
             Optional.empty(),
-            false),
+            false,
+            hasUpgrade ? Optional.of(toSameImage) : Optional.empty()),
         ledger,
         new SplittableRandom(),
         new ClusterEvents() {
