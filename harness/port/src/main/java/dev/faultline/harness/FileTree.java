@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Operations on directory trees. */
 public final class FileTree {
+
+  private static final int MAX_DELETE_ATTEMPTS = 10;
 
   private FileTree() {}
 
@@ -51,15 +54,23 @@ public final class FileTree {
     }
   }
 
-  /** Recursively deletes {@code root}, if it exists. Symbolic links are not followed. */
+  /**
+   * Recursively deletes {@code root}, if it exists. Symbolic links are not followed. Files may
+   * disappear meanwhile, as those of an exiting process do.
+   */
   public static void delete(Path root) throws IOException {
-    if (Files.exists(root, LinkOption.NOFOLLOW_LINKS)) {
+    for (int attempt = 1; Files.exists(root, LinkOption.NOFOLLOW_LINKS); attempt++) {
       try {
         MoreFiles.deleteRecursively(root, RecursiveDeleteOption.ALLOW_INSECURE);
+        return;
       } catch (IOException e) { // Only the suppressed exception names the file and the reason.
-        throw e.getSuppressed().length > 0 && e.getSuppressed()[0] instanceof IOException first
-            ? first
-            : e;
+        IOException cause =
+            e.getSuppressed().length > 0 && e.getSuppressed()[0] instanceof IOException first
+                ? first
+                : e;
+        if (!(cause instanceof NoSuchFileException) || attempt == MAX_DELETE_ATTEMPTS) {
+          throw cause;
+        }
       }
     }
   }
