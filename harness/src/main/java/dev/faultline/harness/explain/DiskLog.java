@@ -89,7 +89,7 @@ final class DiskLog {
   }
 
   /**
-   * What a power loss did to one file.
+   * The effect of a power loss on one file.
    *
    * @param change the first change that was lost, if it was observed
    * @param sync the first sync of the file after that change, which cannot have succeeded

@@ -8,7 +8,7 @@ import java.util.Objects;
 
 /**
  * Adds the fault {@code corrupt} to some runs of a system whose file lists it among its faults.
- * Other systems never get it unasked, because few of them checksum all their files.
+ * Other systems get it only on request, because few of them checksum all their files.
  */
 final class DamagedMinority implements Strategy {
 

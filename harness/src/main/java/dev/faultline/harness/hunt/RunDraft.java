@@ -40,7 +40,7 @@ final class RunDraft {
   /** Whether the run lasts for minutes, and so must have few restarts. */
   boolean isLong;
 
-  /** Whether the load is so light that background work, such as compaction, is what matters. */
+  /** Whether the load is so light that bugs arise mainly in background work, like compaction. */
   boolean isNearlyIdle;
 
   RunDraft(SearchSpace space, Seed seed) {

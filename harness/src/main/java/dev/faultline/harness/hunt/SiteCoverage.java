@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class SiteCoverage {
 
   /**
-   * What is known about one site.
+   * The statistics of one site.
    *
    * @param runs how many runs reached it
    * @param calls its calls in all runs

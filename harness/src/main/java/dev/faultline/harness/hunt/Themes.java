@@ -94,8 +94,8 @@ final class Themes implements Strategy {
   }
 
   /**
-   * Nodes crash often under a light load. What background work, such as a compaction, leaves on
-   * disk is then not overwritten at once by the next request.
+   * Nodes crash often under a light load. Under a heavier one, the next request would overwrite the
+   * intermediate state of background work, such as a compaction.
    */
   private static void idleCrashes(RunDraft run, RandomGenerator random) {
     run.isNearlyIdle = true;

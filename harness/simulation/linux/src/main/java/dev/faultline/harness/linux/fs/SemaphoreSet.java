@@ -52,7 +52,7 @@ public final class SemaphoreSet {
   private final int[] values;
   private final int[] lastPids;
 
-  /** What is added to the values when a process exits, by its pid. See SEM_UNDO. */
+  /** The adjustments to apply when a process exits, by its pid. See SEM_UNDO. */
   private final Map<Integer, int[]> adjustments = new LinkedHashMap<>();
 
   private final List<Request> blocked = new ArrayList<>();

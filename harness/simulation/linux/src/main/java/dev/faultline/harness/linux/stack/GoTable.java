@@ -47,7 +47,7 @@ final class GoTable {
   /** Sections that only Go's linker creates. */
   private static final String GO_SECTIONS = "\\.noptrdata|.*\\.gopclntab|\\.go\\..*|\\.note\\.go.*";
 
-  /** What follows the magic number on x86-64: padding, the instruction unit, the pointer size. */
+  /** The bytes after the magic number on x86-64: padding, instruction unit and pointer size. */
   private static final int AMD64_HEADER = 0x08010000;
 
   // Offsets in _func, after its entry address.
@@ -95,10 +95,10 @@ final class GoTable {
   private final int values;
   private final int index;
 
-  /** What is added to the table's code addresses. */
+  /** The base of the table's code addresses. */
   private final long textBase;
 
-  /** What is added to the table's references to funcdata. */
+  /** The base of the table's references to funcdata. */
   private long funcdataBase;
 
   private GoTable(

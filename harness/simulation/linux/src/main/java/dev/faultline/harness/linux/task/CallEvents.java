@@ -48,7 +48,7 @@ final class CallEvents {
     this.isEnabled = watch.observesThreads();
   }
 
-  /** Returns the text of the call that a thread is about to make, or null if nobody watches. */
+  /** Returns the text of the call that a thread is about to make, or null without a listener. */
   @Nullable String describe(LinuxThread thread) {
     return isEnabled ? SyscallFormatter.call(thread) : null;
   }

@@ -76,7 +76,7 @@ public final class RdrandScanner {
     return offsets;
   }
 
-  /** Reads a part of a file. What lies outside the file reads as zeros. */
+  /** Reads a part of a file. Bytes outside the file read as zeros. */
   private static ByteBuffer read(FileChannel file, long position, int length) throws IOException {
     ByteBuffer data = Structs.allocate(length);
     while (position >= 0 && data.position() < length) {
