@@ -271,7 +271,7 @@ public final class Explainer {
     try {
       if (!experiments.run(end, runs -> report("  " + NumberText.count(runs, "run")))) {
         notes.add(
-            "The time limit ended the experiments after %s. For narrower intervals, raise --time-limit."
+            "The experiments were cut short after %s. For narrower intervals, raise --time-limit."
                 .formatted(NumberText.count(experiments.runs(), "run")));
       }
     } catch (EnvironmentException e) {
