@@ -139,9 +139,10 @@ final class OperationLinker {
               && (i + 1 == invocations.size()
                   || endNanos(invocation) <= history.timeNanos(invocations.get(i + 1)));
       if (isAlone) {
+        Predicate<Exchange> mentionsKey = mentionsKey(invocation);
         unassignedDuring(invocation).stream()
             .filter(exchange -> exchange.connection == connection)
-            .filter(exchange -> !exchange.isDecoded || mentionsKey(invocation).test(exchange))
+            .filter(exchange -> !exchange.isDecoded || mentionsKey.test(exchange))
             .forEach(exchange -> take(exchange, invocation));
       }
       busyUntilNanos = Math.max(busyUntilNanos, endNanos(invocation));

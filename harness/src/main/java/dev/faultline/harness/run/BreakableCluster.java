@@ -316,6 +316,7 @@ record BreakableCluster(
     }
     List<FaultSpec> maintenance = kinds.stream().filter(this::isMaintenance).toList();
     kinds.removeAll(maintenance);
+    boolean simulatesPrograms = simulator.filter(Simulator::runsPrograms).isPresent();
     PlanGenerator.Settings settings =
         new PlanGenerator.Settings(
             scenario.cluster().nodeNames(),
@@ -324,7 +325,7 @@ record BreakableCluster(
             asked.every(),
             asked.lasting(),
             scenario.load().duration(),
-            simulator.filter(Simulator::runsPrograms).isPresent());
+            simulatesPrograms);
     PlanGenerator.Drawn drawn =
         PlanGenerator.draw(scenario.seed().fork("faults").random(), settings);
     if (!drawn.leftOut().isEmpty()) {
@@ -335,7 +336,7 @@ record BreakableCluster(
             asked.until().map(drawn.plan()::withEnd).orElse(drawn.plan()),
             maintenance,
             settings,
-            simulator.filter(Simulator::runsPrograms).isPresent()
+            simulatesPrograms
                 && supported.includes(new FaultSpec(StandardFault.DISK, DiskShape.SLOW)),
             scenario.seed().fork("maintenance").random());
     List<FaultStep> steps = new ArrayList<>(plan.steps());

@@ -98,9 +98,7 @@ public record FaultSettings(
                       ? List.of()
                       : specs(given, all),
               kinds -> kinds.isEmpty() ? NONE : kinds.toString())
-          .unusedWhere(scenario ->
-              Scenario.reason(
-                  scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults"));
+          .unusedWhere(FaultSettings::withPlan);
 
   public static final ScenarioKey<Duration> EVERY =
       ScenarioKey.time(
@@ -136,9 +134,7 @@ public record FaultSettings(
       ScenarioKey.onOff(
               "final-restart",
               "Kill and restart all nodes at the end of the workload, so that damage to their files shows in the final reads.")
-          .unusedWhere(scenario ->
-              Scenario.reason(
-                  scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults"));
+          .unusedWhere(FaultSettings::withPlan);
 
   public static final ScenarioKey<Boolean> WIPE_ON_RESTART =
       ScenarioKey.onOff(
@@ -171,9 +167,7 @@ public record FaultSettings(
                           all.stream()
                               .map(FailpointText::toString)
                               .collect(Collectors.joining(", "))))
-          .unusedWhere(scenario ->
-              Scenario.reason(
-                  scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults"));
+          .unusedWhere(FaultSettings::withPlan);
 
   static final List<ScenarioKey<?>> KEYS =
       List.of(
@@ -221,6 +215,11 @@ public record FaultSettings(
     } catch (UserError | IllegalArgumentException unused) {
       return true; // Loading the system reports the error.
     }
+  }
+
+  private static Optional<String> withPlan(Scenario scenario) {
+    return Scenario.reason(
+        scenario.faults().plan().isPresent(), "the plan (--plan) determines the faults");
   }
 
   private static Optional<String> withoutTimes(Scenario scenario) {

@@ -133,7 +133,7 @@ public final class MaintenancePlan {
     // Each runs only once, since a second run could repair the damage of the first.
     for (FaultSpec spec :
         isFarBehind ? operations : List.of(operations.get(random.nextInt(operations.size())))) {
-      if (spec.equals(new FaultSpec(spec.kind(), Optional.empty()))) { // Else its node is given.
+      if (allowsAnyNode(spec)) {
         Duration gap = Duration.ofMillis(random.nextInt(MAX_CATCH_UP_GAP_MILLIS));
         add(
             new Trigger.After(new Trigger.FaultStopped(fault.id()), gap),
@@ -145,8 +145,12 @@ public final class MaintenancePlan {
 
   /** Prefers a named node to the leader, which takes time to look up. */
   private Fault draw(FaultSpec spec) {
-    boolean isOpen = spec.equals(new FaultSpec(spec.kind(), Optional.empty()));
-    return generator.draw(isOpen ? new FaultSpec(spec.kind(), Target.ONE) : spec);
+    return generator.draw(allowsAnyNode(spec) ? new FaultSpec(spec.kind(), Target.ONE) : spec);
+  }
+
+  /** Returns whether the user named only the operation, and no variant or target. */
+  private static boolean allowsAnyNode(FaultSpec spec) {
+    return spec.equals(new FaultSpec(spec.kind(), Optional.empty()));
   }
 
   /** Returns a kill or a power cut of {@code nodes}, if the user asked for either. */

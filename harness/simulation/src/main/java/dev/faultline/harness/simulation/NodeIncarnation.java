@@ -272,11 +272,6 @@ final class NodeIncarnation implements SimulatedMachine {
   }
 
   @Override
-  public void report(Supplier<? extends NodeEvent> event) {
-    cluster.report(event);
-  }
-
-  @Override
   @SuppressWarnings("deprecation")
   public void tell(Supplier<? extends NodeEvent> event) {
     cluster.report(event);

@@ -65,9 +65,9 @@ final class InstructionDecoder {
         form = form == '8' ? 'm' : 'B';
         at++;
       }
-    } else if (form == 'V') { // C5 has one more byte, C4 two, and 62 three.
+    } else if (form == 'V') {
       int map = opcode == VEX2 ? 1 : get(code, at) & (opcode == VEX3 ? 0x1f : 0x07);
-      at += opcode == VEX2 ? 1 : opcode == VEX3 ? 2 : 3;
+      at += vectorPrefixBytes(opcode);
       form = vectorForm(map, get(code, at++));
     }
     int rest = operandLength(code, at, form, opcode, operandBytes);
@@ -89,7 +89,7 @@ final class InstructionDecoder {
     int opcode = get(code, at++);
     char form = ONE_BYTE.charAt(opcode);
     if (form == 'V') {
-      at += opcode == VEX2 ? 1 : opcode == VEX3 ? 2 : 3;
+      at += vectorPrefixBytes(opcode);
       return length(code, 0) > at + 1 ? at + 1 : 0;
     }
     if (form == '2') {
@@ -135,6 +135,11 @@ final class InstructionDecoder {
       return ~get(code, at + 1) >> 5 & 3;
     }
     return at > 0 && ONE_BYTE.charAt(get(code, at - 1)) == 'r' ? get(code, at - 1) & 3 : 0;
+  }
+
+  /** Returns how many bytes of a VEX or EVEX prefix follow its first byte, {@code opcode}. */
+  private static int vectorPrefixBytes(int opcode) {
+    return opcode == VEX2 ? 1 : opcode == VEX3 ? 2 : 3;
   }
 
   private static char vectorForm(int map, int opcode) {
