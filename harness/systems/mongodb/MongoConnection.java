@@ -53,7 +53,7 @@ final class MongoConnection implements AutoCloseable {
    *
    * @throws CommandException if the command, or one of its writes, failed
    * @throws IOException if there was no reply, or the write concern was not satisfied. The outcome is then unknown,
-   *     whatever else the reply says.
+   *     even if the reply also reports success.
    */
   Document run(String database, Document command) throws IOException {
     send(command.append("$db", database));

@@ -192,8 +192,8 @@ final class StepRun extends Step {
   }
 
   /**
-   * Ends the fault, unless it is still being applied. Those actions have deadlines of their own,
-   * and the removal would have to wait for them anyway.
+   * Ends the fault, unless it is still being applied. The pending actions have timeouts, and the
+   * removal would have to wait for them anyway.
    */
   private void overtimeIsUp() {
     if (evidence == null && !isForTheClusterToAllow()) {

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * recorded and checked. These writes are not part of the history. Many are in flight at once, so
  * the system handles them in batches that share their messages and syncs.
  *
- * <p>A client that cannot pipeline its writes gets a key of its own. Its write may be a transaction
+ * <p>A client that cannot pipeline its writes gets a separate key. Its write may be a transaction
  * or a compare-and-set, of which only one at a time would succeed on a shared key.
  */
 final class FillerWrites {
