@@ -69,7 +69,7 @@ variant-probe: [--version] # 'etcd FLAG --version' fails if this version lacks t
 snapshot-after:
   - {writes: 600, arguments: [--snapshot-count=20, --snapshot-catchup-entries=10]}
   - {writes: 600, arguments: [--snapshot-count=20, --experimental-snapshot-catchup-entries=10]}
-  - {writes: 5300, arguments: [--snapshot-count=200]} # before 3.5.14, a leader always keeps 5,000 entries
+  - {writes: 5800, arguments: [--snapshot-count=200]} # before 3.5.14, a leader always keeps 5,000 entries
 
 maintenance:
   defragment:

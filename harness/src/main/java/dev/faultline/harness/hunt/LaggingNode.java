@@ -5,14 +5,18 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.system.Variants.SnapshotRule;
+import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.plan.EndCondition;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
 /** Makes some runs cut off a node until it has missed so many writes that it needs a snapshot. */
-record LaggingNode(SnapshotRule rule) implements Strategy {
+record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
 
   private static final int ONE_IN = 5;
+
+  /** In one of this many such runs, the node falls behind again while it installs a snapshot. */
+  private static final int REPEATED_ONE_IN = 6;
 
   /** From this many writes on, a run has time for only one snapshot. */
   private static final int MANY_WRITES = 1_000;
@@ -42,18 +46,43 @@ record LaggingNode(SnapshotRule rule) implements Strategy {
         "partition:isolate-one",
         "pause:one",
         "kill:one");
-    if (rule.writes() < MANY_WRITES) {
-      run.set(FaultSettings.EVERY, "2s");
-      run.set(FaultSettings.FOR, "2s");
-      run.set(LoadSettings.DURATION, "6s");
-      return;
-    }
-    run.set(ClusterSettings.NODES, "3");
-    // These background faults would hold up the writes.
-    run.set(SimulatorFaultOptions.WITHOUT, "loss,delay,stall,flicker");
     int seconds = 1 + Math.ceilDiv(rule.writes(), WRITE_RATE);
     run.set(FaultSettings.FOR, seconds + "s");
-    run.set(FaultSettings.EVERY, 2 * seconds + "s");
-    run.set(LoadSettings.DURATION, 5 * seconds / 2 + "s");
+    if (rule.writes() < MANY_WRITES) {
+      run.set(FaultSettings.EVERY, seconds + "s");
+      run.set(LoadSettings.DURATION, 3 * seconds + "s");
+    } else {
+      run.set(ClusterSettings.NODES, "3");
+      // These background faults would hold up the writes.
+      run.set(SimulatorFaultOptions.WITHOUT, "loss,delay,stall,flicker");
+      run.set(FaultSettings.EVERY, 2 * seconds + "s");
+      run.set(LoadSettings.DURATION, 5 * seconds / 2 + "s");
+    }
+    if (random.nextInt(REPEATED_ONE_IN) == 0 && mayStallRenames(run.space())) {
+      lagTwice(run, random);
+    }
+  }
+
+  private boolean mayStallRenames(SearchSpace space) {
+    return space.allows("partition")
+        && space.allows("pause")
+        && space.given().text(FaultSettings.FAILPOINT).isEmpty()
+        && roles.named().isEmpty();
+  }
+
+  /**
+   * Cuts off the same node twice, and stalls the thread that stores or installs its first snapshot
+   * until the end of the workload. The second snapshot then overtakes the first. A leader may keep
+   * its log for a while after it has sent a snapshot, so the partitions are far apart.
+   */
+  private static void lagTwice(RunDraft run, RandomGenerator random) {
+    run.set(FaultSettings.FAULTS, "partition:n2");
+    run.set(FaultSettings.EVERY, "45s");
+    run.set(LoadSettings.DURATION, "70s");
+    run.set(LoadSettings.RATE, "10");
+    run.set(
+        FaultSettings.FAILPOINT,
+        "stall before rename call " + random.nextInt(1, 3) + " on n2 for 70s optional");
+    run.pin(FaultSettings.FINAL_RESTART, "no"); // The stalled thread must get to continue.
   }
 }

@@ -73,7 +73,7 @@ public final class ScenarioGenerator {
     Roles roles = RoleTargets.rolesOf(space);
     all.add(RoleTargets.of(roles, space::allows));
     all.add(CallFaults.of(roles, space::allows));
-    space.variants().snapshotRule().ifPresent(rule -> all.add(new LaggingNode(rule)));
+    space.variants().snapshotRule().ifPresent(rule -> all.add(new LaggingNode(rule, roles)));
     if (space.isLinuxProgram() && space.hasWatchStreams()) {
       all.add(new WatchOptions());
     }

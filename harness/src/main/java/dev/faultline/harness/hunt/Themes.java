@@ -99,6 +99,9 @@ final class Themes implements Strategy {
    */
   private static void idleCrashes(RunDraft run, RandomGenerator random) {
     run.isNearlyIdle = true;
+    if (random.nextInt(4) > 0) { // Only this workload compacts often.
+      run.chooseWorkload(random, List.of("watch"));
+    }
     run.choose(LoadSettings.RATE, random, "20", "40");
     run.set(ClusterSettings.ELECTION, "200ms");
     run.set(FaultSettings.FAULTS, "kill");

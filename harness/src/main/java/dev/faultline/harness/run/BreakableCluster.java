@@ -30,7 +30,6 @@ import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
-import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
@@ -336,8 +335,6 @@ record BreakableCluster(
             asked.until().map(drawn.plan()::withEnd).orElse(drawn.plan()),
             maintenance,
             settings,
-            simulatesPrograms
-                && supported.includes(new FaultSpec(StandardFault.DISK, DiskShape.SLOW)),
             scenario.seed().fork("maintenance").random());
     List<FaultStep> steps = new ArrayList<>(plan.steps());
     for (int i = 0; i < asked.failpoints().size(); i++) {

@@ -105,6 +105,24 @@ class SystemVariantsTest {
         .noneMatch(faults -> faults.contains("backup"));
   }
 
+  @Test
+  void someRunsDelayASnapshotUntilTheSameNodeHasFallenBehindAgain() throws IOException {
+    assertThat(runs(javaSystem("snapshot-after: {writes: 50}")))
+        .filteredOn(run -> run.containsKey(FaultSettings.FAILPOINT))
+        .isNotEmpty()
+        .allSatisfy(run -> {
+          assertThat(run.get(FaultSettings.FAILPOINT)).matches("stall before rename .* on n2 .*");
+          assertThat(run.get(FaultSettings.FAULTS)).isEqualTo("partition:n2");
+          assertThat(run.get(FaultSettings.UNTIL)).isEqualTo("50 writes");
+        });
+  }
+
+  @Test
+  void noSnapshotIsDelayedIfTheSystemDoesNotToleratePauses() throws IOException {
+    assertThat(runs(javaSystem("snapshot-after: {writes: 50}\nrun: {faults: 'kill,partition'}")))
+        .noneMatch(run -> run.containsKey(FaultSettings.FAILPOINT));
+  }
+
   @ParameterizedTest
   @CsvSource({"node: [3], did you mean", "nodes: [30], 30"})
   void aWrongRunOptionIsReportedWithItsPosition(String variant, String message) {

@@ -1,7 +1,8 @@
 package dev.faultline.nemeses.plan;
 
-import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.LinkState;
+import dev.faultline.nemeses.Capability;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultGenerator;
 import dev.faultline.nemeses.fault.FaultSpec;
@@ -34,8 +35,19 @@ public final class MaintenancePlan {
   /** The longest time from the end of a fault to an operation on its node. */
   private static final int MAX_CATCH_UP_GAP_MILLIS = 200;
 
-  private static final Duration SLOW_SYNC = Duration.ofMillis(120);
-  private static final Duration SLOW_CATCH_UP = Duration.ofMillis(1500);
+  private static final Failpoint NEXT_RENAME =
+      new Failpoint(
+          Failpoint.Action.STALL,
+          Failpoint.Timing.BEFORE,
+          SitePattern.parse("rename"),
+          1,
+          /* isOptional= */ true);
+
+  /** Long enough for an operation to reach its own rename. */
+  private static final Duration SNAPSHOT_STALL = Duration.ofMillis(200);
+
+  /** Long enough for the snapshot to be installed first. */
+  private static final Duration OPERATION_STALL = Duration.ofMillis(700);
 
   /** One in this many faults of a fixed duration is followed by an operation. */
   private static final int FOLLOWED_ONE_IN = 4;
@@ -47,17 +59,15 @@ public final class MaintenancePlan {
   private final List<FaultSpec> operations;
   private final List<FaultStep> faults;
   private final FaultGenerator generator;
-  private final boolean maySlowDisks;
+
   private final List<FaultStep> added = new ArrayList<>();
 
   private MaintenancePlan(
       FaultPlan plan,
       List<FaultSpec> operations,
       PlanGenerator.Settings settings,
-      boolean maySlowDisks,
       RandomGenerator random) {
     this.random = random;
-    this.maySlowDisks = maySlowDisks;
     this.settings = settings;
     this.operations = operations;
     this.faults = plan.steps();
@@ -69,22 +79,17 @@ public final class MaintenancePlan {
    * give the same steps.
    *
    * @param settings the settings from which {@code plan} was generated
-   * @param maySlowDisks whether to slow the disk of a node that catches up from far behind. An
-   *     operation and the installation of a snapshot otherwise take milliseconds, and seldom
-   *     overlap
    * @throws dev.faultline.nemeses.PlanException if the cluster does not support an operation
    */
   public static FaultPlan addTo(
       FaultPlan plan,
       List<FaultSpec> operations,
       PlanGenerator.Settings settings,
-      boolean maySlowDisks,
       RandomGenerator random) {
     if (operations.isEmpty()) {
       return plan;
     }
-    MaintenancePlan maintenance =
-        new MaintenancePlan(plan, operations, settings, maySlowDisks, random);
+    MaintenancePlan maintenance = new MaintenancePlan(plan, operations, settings, random);
     maintenance.addAtRandomTimes();
     plan.steps().forEach(maintenance::addAfter);
     List<FaultStep> steps = new ArrayList<>(plan.steps());
@@ -119,28 +124,36 @@ public final class MaintenancePlan {
     if (nodes.size() != 1 || !(isFarBehind || random.nextInt(FOLLOWED_ONE_IN) == 0)) {
       return;
     }
-    if (isFarBehind && maySlowDisks) {
-      add(
-          new Trigger.After(new Trigger.FaultStopped(fault.id()), Duration.ZERO),
-          SLOW_CATCH_UP,
-          new Fault(
-              StandardFault.DISK,
-              DiskShape.SLOW,
-              nodes,
-              LinkState.slow(SLOW_SYNC, Duration.ZERO),
-              ClockState.RIGHT));
+    Trigger.Event start = new Trigger.FaultStopped(fault.id());
+    int maxGapMillis = MAX_CATCH_UP_GAP_MILLIS;
+    if (isFarBehind && settings.supported().capabilities().contains(Capability.FAILPOINTS)) {
+      start = stallSnapshot(start, nodes);
+      maxGapMillis = (int) SNAPSHOT_STALL.toMillis() / 4;
     }
     // Each runs only once, since a second run could repair the damage of the first.
     for (FaultSpec spec :
         isFarBehind ? operations : List.of(operations.get(random.nextInt(operations.size())))) {
       if (allowsAnyNode(spec)) {
-        Duration gap = Duration.ofMillis(random.nextInt(MAX_CATCH_UP_GAP_MILLIS));
-        add(
-            new Trigger.After(new Trigger.FaultStopped(fault.id()), gap),
-            TIMEOUT,
-            new Fault(spec.kind(), Target.ONE, nodes));
+        Duration gap = Duration.ofMillis(random.nextInt(maxGapMillis));
+        add(new Trigger.After(start, gap), TIMEOUT, new Fault(spec.kind(), Target.ONE, nodes));
       }
     }
+  }
+
+  /**
+   * Stalls the first two renames of a node that catches up, and returns the event of the first.
+   *
+   * <p>A snapshot arrives at an unpredictable time and is installed within milliseconds, so an
+   * operation at a fixed time seldom overlaps with it. But both usually write a temporary file and
+   * rename it. The first rename therefore shows that the snapshot has arrived. The second is that
+   * of an operation which began on the old data, and now finishes after the snapshot is installed.
+   */
+  private Trigger.Event stallSnapshot(Trigger.Event healed, List<String> nodes) {
+    Fault stall = Fault.of(NEXT_RENAME, nodes);
+    String first = add(new Trigger.After(healed, Duration.ZERO), SNAPSHOT_STALL, stall);
+    Trigger.Event arrived = new Trigger.FaultStarted(first);
+    add(new Trigger.After(arrived, Duration.ZERO), OPERATION_STALL, stall);
+    return arrived;
   }
 
   /** Prefers a named node to the leader, which takes time to look up. */
@@ -192,7 +205,10 @@ public final class MaintenancePlan {
                 && time.compareTo(start.plus(step.duration()).plus(DOWNTIME)) <= 0);
   }
 
-  private void add(Trigger trigger, Duration duration, Fault fault) {
-    added.add(new FaultStep("m" + (added.size() + 1), trigger, duration, fault));
+  /** Adds a step, and returns its id. */
+  private String add(Trigger trigger, Duration duration, Fault fault) {
+    String id = "m" + (added.size() + 1);
+    added.add(new FaultStep(id, trigger, duration, fault));
+    return id;
   }
 }

@@ -51,7 +51,6 @@ class MaintenancePlanTest {
             faults,
             List.of(FaultSpec.parse("compact"), FaultSpec.parse("backup")),
             settings,
-            true,
             new SplittableRandom(seed));
     all.check(NODES, SUPPORTED);
     assertThat(all.steps()).startsWith(faults.steps().toArray(FaultStep[]::new));
@@ -92,19 +91,28 @@ class MaintenancePlanTest {
   }
 
   @Test
-  void operationsRunOnANodeThatHasFallenFarBehind() {
+  void operationsRunWhileANodeThatHasFallenFarBehindInstallsItsSnapshot() {
     List<FaultStep> steps =
         added("partition:isolate-one", 1, plan -> plan.withEnd(new EndCondition.Writes(100)));
-    assertThat(steps)
-        .anyMatch(step ->
-            step.trigger() instanceof Trigger.After after
-                && after.event().equals(new Trigger.FaultStopped("f1")))
-        .allMatch(step -> step.until().isEmpty());
-    assertThat(steps)
-        .filteredOn(step ->
-            step.trigger() instanceof Trigger.After after
-                && after.event().equals(new Trigger.FaultStopped("f1")))
-        .extracting(step -> step.fault().kind().word())
-        .containsExactly("disk", "compact", "backup");
+    assertThat(steps).allMatch(step -> step.until().isEmpty());
+    List<FaultStep> afterHealing = triggeredBy(new Trigger.FaultStopped("f1"), steps);
+    assertThat(afterHealing)
+        .extracting(step -> step.fault().name())
+        .containsExactly("failpoint:stall");
+
+    FaultStep snapshotStall = afterHealing.getFirst();
+    List<FaultStep> overlapping = triggeredBy(new Trigger.FaultStarted(snapshotStall.id()), steps);
+    assertThat(overlapping)
+        .allMatch(step -> step.fault().nodes().equals(snapshotStall.fault().nodes()))
+        .extracting(step -> step.fault().name())
+        .containsExactly("failpoint:stall", "compact:one", "backup:one");
+    assertThat(overlapping.getFirst().duration()).isGreaterThan(snapshotStall.duration());
+  }
+
+  private static List<FaultStep> triggeredBy(Trigger.Event event, List<FaultStep> steps) {
+    return steps.stream()
+        .filter(
+            step -> step.trigger() instanceof Trigger.After after && after.event().equals(event))
+        .toList();
   }
 }
