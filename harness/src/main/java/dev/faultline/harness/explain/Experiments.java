@@ -146,9 +146,7 @@ final class Experiments {
       if (run.isEmpty()) {
         return false;
       }
-      boolean hasFailed =
-          matcher.hasSymptom(
-              FindingMatcher.withLogs(run.get().history(), run.get().results(), directory));
+      boolean hasFailed = matcher.hasSymptom(run.get().results());
       boolean isInvalid = run.get().verdict() instanceof Verdict.Invalid;
       variation.count(hasFailed, isInvalid);
       if (hasFailed || !isInvalid) {

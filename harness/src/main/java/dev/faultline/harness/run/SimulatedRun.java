@@ -132,7 +132,7 @@ public record SimulatedRun(
             inThisThread(request.workload().checker()), request.scenario().checkTime());
     CompletableFuture<List<CheckResult>> judged =
         CompletableFuture.supplyAsync(
-            () -> checkers.check(new Recording(history, world.logsOfCommands())),
+            () -> checkers.check(new Recording(history, world.logsOnDisk())),
             task -> Thread.ofPlatform().daemon().name("checking").start(task));
     CompletableFuture.anyOf(judged, end).join();
     if (!judged.isDone()) {
@@ -364,11 +364,11 @@ public record SimulatedRun(
     }
 
     /**
-     * Returns the directory that contains the histories of test commands; null if the run has no
-     * test commands.
+     * Returns the directory with the logs of unmodified servers and the histories of test commands;
+     * null if the run has neither. The kind of a crash depends on the message in its log.
      */
-    @Nullable Path logsOfCommands() {
-      return commands.isPresent() ? logs : null;
+    @Nullable Path logsOnDisk() {
+      return simulator.runsPrograms() || commands.isPresent() ? logs : null;
     }
 
     @Override

@@ -1,9 +1,7 @@
 package dev.faultline.harness.shrink;
 
-import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
@@ -12,7 +10,6 @@ import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.PowerFailure;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -128,22 +125,6 @@ public final class FindingMatcher {
             .map(message ->
                 loggedErrors(results).map(FindingMatcher::maskedMessage).anyMatch(message::equals))
             .orElse(true);
-  }
-
-  /**
-   * Returns the results of a run that was not stored, as they would be if it had been. Such a run
-   * is checked without its logs, so its results lack the errors that this class compares.
-   *
-   * @param logs the directory in which the run has left the logs of its nodes
-   */
-  public static List<CheckResult> withLogs(History history, List<CheckResult> results, Path logs) {
-    LogsChecker checker = new LogsChecker();
-    return results.stream()
-        .map(result ->
-            result.checker().equals(checker.name())
-                ? checker.check(new Recording(history, logs), Budget.standard())
-                : result)
-        .toList();
   }
 
   private static String function(Violation violation) {

@@ -13,12 +13,10 @@ import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -119,22 +117,8 @@ final class Trials {
 
   private Optional<Reproduction> simulate(Candidate candidate, RunSetup preparation, long maxCost)
       throws IOException, EnvironmentException {
-    if (!preparation.request().simulatesPrograms()) {
-      SimulatedRun run = SimulatedRun.of(preparation.request());
-      return shown(candidate, run.history(), run.results(), maxCost);
-    }
-    Path logs = Files.createTempDirectory("faultline-logs");
-    try {
-      SimulatedRun run =
-          SimulatedRun.of(preparation.request(), logs, new CompletableFuture<>()).orElseThrow();
-      return shown(
-          candidate,
-          run.history(),
-          FindingMatcher.withLogs(run.history(), run.results(), logs),
-          maxCost);
-    } finally {
-      FileTree.delete(logs);
-    }
+    SimulatedRun run = SimulatedRun.of(preparation.request());
+    return shown(candidate, run.history(), run.results(), maxCost);
   }
 
   private Optional<Reproduction> runOnCluster(

@@ -131,6 +131,15 @@ class ExplainIT {
   }
 
   @Test
+  void aHuntReportsACrashUnderItsLoggedMessage() throws Exception {
+    assertThat(
+            faultline(
+                "hunt --system=store.yaml --arguments=5 --faults=none --duration=500ms --runs=1"
+                    + " --rate=50 --seed=1 --progress=none --out=hunt --json"))
+        .contains("logs: exited unasked: logged FATAL: too many requests");
+  }
+
+  @Test
   void tsharkReadsEveryRequestInTheCapture() throws Exception {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/tshark")), "tshark is not installed");
     String pcap = run.resolve("messages.pcap").toString();

@@ -3,16 +3,12 @@ package dev.faultline.harness.shrink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.About;
-import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
-import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
-import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.logs.LogsChecker.Trouble;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -118,26 +114,6 @@ class FindingMatcherTest {
         .isTrue();
     assertThat(original.accepts(crash("n1", "panic: failed to open the database"))).isFalse();
     assertThat(original.doubts(original)).isEmpty();
-  }
-
-  @Test
-  void aRunThatWasCheckedWithoutLogsGetsItsCrashMessageFromThem() throws IOException {
-    History history =
-        history(
-            """
-            {"time":5,"process":"nemesis","type":"info","f":"phase","value":{"phase":"%s","node":"n2","code":1}}
-            """
-                .formatted(Phase.EXITED));
-    Path logs = directory.resolve("logs");
-    Files.writeString(
-        Files.createDirectories(logs.resolve("n2")).resolve("node.log"),
-        "java.lang.IllegalStateException: gap before entry 7\n\tat Log.load(Log.java:1)\n");
-    CheckResult stored = new LogsChecker().check(new Recording(history, logs), Budget.standard());
-    List<CheckResult> trial = List.of(new LogsChecker().check(history, Budget.standard()));
-    FindingMatcher matcher = new FindingMatcher(history, List.of(stored));
-
-    assertThat(matcher.matches(history, trial)).isFalse();
-    assertThat(matcher.matches(history, FindingMatcher.withLogs(history, trial, logs))).isTrue();
   }
 
   private static String fault(String kind, String node, int time) {
