@@ -53,8 +53,9 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
       run.set(LoadSettings.DURATION, 3 * seconds + "s");
     } else {
       run.set(ClusterSettings.NODES, "3");
-      // These background faults would hold up the writes.
+      // Other faults would hold up the writes.
       run.set(SimulatorFaultOptions.WITHOUT, "loss,delay,stall,flicker");
+      run.remove(FaultSettings.FAILPOINT);
       run.set(FaultSettings.EVERY, 2 * seconds + "s");
       run.set(LoadSettings.DURATION, 5 * seconds / 2 + "s");
     }

@@ -69,6 +69,11 @@ final class RunDraft {
     options.put(key, value);
   }
 
+  /** Withdraws the value that an earlier strategy has chosen. */
+  void remove(ScenarioKey<?> key) {
+    options.remove(key);
+  }
+
   /** Sets an option to one of {@code values}. Repeating a value makes it more likely. */
   void choose(ScenarioKey<?> key, RandomGenerator random, String... values) {
     set(key, one(List.of(values), random));

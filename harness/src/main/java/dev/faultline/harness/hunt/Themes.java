@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Gives each run of a Linux program a <em>theme</em>: faults, timings and a load that together
@@ -117,6 +119,18 @@ final class Themes implements Strategy {
     run.choose(FaultSettings.FOR, random, "200ms", "500ms");
     run.set(CommonOptions.READERS, "0");
     run.set(LoadSettings.RATE, "300"); // A power cut matters only while a write is in progress.
+    if (run.choosesFaults() && random.nextInt(4) > 0) {
+      run.set(FaultSettings.EVERY, "3s"); // Leaves time to recover between the cuts.
+      run.set(FaultSettings.FAILPOINT, cutsDuringSyncs(random));
+    }
+  }
+
+  /** A power cut at a random time seldom meets a sync, because that takes a millisecond or so. */
+  private static String cutsDuringSyncs(RandomGenerator random) {
+    return IntStream.range(0, 3)
+        .mapToObj(cut -> 2_000 * cut + random.nextInt(200, 1_200))
+        .map("power-loss during fsync from %dms for 200ms optional"::formatted)
+        .collect(Collectors.joining(", "));
   }
 
   /** Messages are delayed, lost with their connection, and sent again. */

@@ -106,7 +106,7 @@ class FailpointsIT {
     "crash before write:log.N call 2, log.1, 1, fsync 1: ok",
     "crash after write:log.N call 2, log.1, 12, fsync 1: ok",
     "crash during write:log.N call 2, log.1, 1, fsync 1: ok",
-    "power-loss during fsync:*:append call 3, log.1, 123, write 3: ok",
+    "crash during fsync:*:append call 3, log.1, 123, write 3: ok",
     "crash after fsync call 2, log.1, 12, write 2: ok",
     "crash before rename, log.1, 123, fsync 3: ok",
     "crash after rename, done, 123, fsync 3: ok"
@@ -139,6 +139,7 @@ class FailpointsIT {
     "stall before write call 2, write 2",
     "stall after write call 2, write 2",
     "stall during fsync, fsync 1",
+    "power-loss during fsync, fsync 1", // Disarmed before the power fails.
     "stall after fsync call 3, fsync 3",
     "stall after rename, rename 0"
   })

@@ -6,6 +6,7 @@ import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.SiteCall;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -47,6 +48,12 @@ public final class CallSites {
 
   /** A program that puts varying words into file names could otherwise exhaust the memory. */
   private static final int MAX_STACKS = 10_000;
+
+  /**
+   * How long a sync runs before the power fails during it. The node's other threads continue
+   * meanwhile, which exposes a program that acknowledges a write before its sync has finished.
+   */
+  private static final Duration SYNC_BEFORE_POWER_LOSS = Duration.ofMillis(50);
 
   private record Key(String call, String target, List<StackFrame> stack) {}
 
@@ -230,14 +237,27 @@ public final class CallSites {
         return false;
       }
       armed.hasFired = true;
-      if (armed.failpoint.action() == Failpoint.Action.STALL) {
+      if (armed.failpoint.action() == Failpoint.Action.STALL || interruptsSync()) {
         armed.wake = wake;
+      }
+      if (interruptsSync()) {
+        scheduler.post(() -> {
+          var unused = scheduler.after(SYNC_BEFORE_POWER_LOSS.toNanos(), this::actUnlessDisarmed);
+        });
+        return true;
       }
       if (crashes()) {
         nodes.freeze(node);
       }
       scheduler.post(this::act);
       return true;
+    }
+
+    private void actUnlessDisarmed() {
+      if (!armed.isDisarmed) {
+        armed.wake = () -> {}; // The thread dies with its node.
+        act();
+      }
     }
 
     private void act() {
@@ -249,7 +269,16 @@ public final class CallSites {
 
     /** Returns whether the thread must block. A thread of a node that crashes blocks forever. */
     public boolean holdsThread() {
+      if (interruptsSync()) {
+        return !armed.isDisarmed || armed.hit.isDone();
+      }
       return crashes() || (armed.failpoint.action() == Failpoint.Action.STALL && !armed.isDisarmed);
+    }
+
+    private boolean interruptsSync() {
+      return armed.failpoint.action() == Failpoint.Action.POWER_LOSS
+          && armed.failpoint.timing() == Failpoint.Timing.DURING
+          && site.name().call() == SiteCall.FSYNC;
     }
 
     /** Returns whether the failpoint kills the process in a write, which may then be incomplete. */
