@@ -74,7 +74,7 @@
   what: Panic after a snapshot during defragmentation
   since: [3.4.0, 3.5.0, 3.6.0]
   fixed: [3.4.38, 3.5.23, 3.6.5]
-  kind: 'logs: .*failed to recover v# backend from snapshot.*'
+  kind: 'logs: .*failed to recover # backend from snapshot.*'
 "20418":
   what: Stale read after a pause
   since: [3.4.20, 3.5.0, 3.6.0]

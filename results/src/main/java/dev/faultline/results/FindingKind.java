@@ -169,7 +169,7 @@ public record FindingKind(String checker, String violation) {
   private List<String> broaderViolations() {
     String[] parts = violation.split(": ", 2);
     if (checker.equals("logs") && violation.startsWith(EXITED + ": " + CrashMessage.PREFIX)) {
-      return List.of(EXITED, EXITED + ": it had lost its power before");
+      return List.of(EXITED, EXITED + ": " + CrashMessage.AFTER_POWER_LOSS);
     }
     if (checker.equals("revisions") && violation.startsWith("missed-change: deletion")) {
       return List.of(parts[0], "torn-write"); // The same write may have set other keys.

@@ -19,6 +19,9 @@ public final class CrashMessage {
   /** Precedes the message in the reason of an exit and in the kind of its finding. */
   public static final String PREFIX = "logged ";
 
+  /** The reason that a simulator records if a node exits after an earlier power loss. */
+  public static final String AFTER_POWER_LOSS = "it had lost its power before";
+
   private static final int TAIL_BYTES = 256 << 10;
   private static final int MAX_LENGTH = 140;
 

@@ -158,7 +158,10 @@ public final class LogsChecker implements Checker {
     String node = recorded.isEmpty() ? "?" : recorded;
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
     String recordedReason = Members.text(phase.value(), "reason");
-    String reason = recordedReason.isEmpty() ? loggedReason(logs, node) : recordedReason;
+    String reason =
+        recordedReason.isEmpty() || recordedReason.equals(CrashMessage.AFTER_POWER_LOSS)
+            ? withLoggedMessage(recordedReason, logs, node)
+            : recordedReason;
     // The node that detects an invariant violation need not have caused it, so it is not named.
     boolean hasDetails = phase.value().members().get(Phase.ABOUT) instanceof Json.Obj;
     String claim =
@@ -186,15 +189,15 @@ public final class LogsChecker implements Checker {
         .withImpossibleEvent(phase.event());
   }
 
-  private static String loggedReason(@Nullable Path logs, String node) {
+  private static String withLoggedMessage(String recorded, @Nullable Path logs, String node) {
     try {
       List<Path> files = LogFiles.in(logs == null ? null : logs.resolve(node), "*.log");
       return files.stream()
-          .map(file -> CrashMessage.appendTo("", file))
-          .filter(reason -> !reason.isEmpty())
-          .reduce("", (earlier, later) -> later);
+          .map(file -> CrashMessage.appendTo(recorded, file))
+          .filter(reason -> !reason.equals(recorded))
+          .reduce(recorded, (earlier, later) -> later);
     } catch (IOException unused) {
-      return "";
+      return recorded;
     }
   }
 

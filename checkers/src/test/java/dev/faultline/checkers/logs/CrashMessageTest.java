@@ -64,7 +64,7 @@ class CrashMessageTest {
   void aPanicIsTheSameFindingWithAndWithoutAPowerLoss(@TempDir Path logs) throws IOException {
     Path log = Files.createDirectory(logs.resolve("n1")).resolve("node.log");
     Files.writeString(log, "panic: page 12 already freed\n");
-    for (String reason : List.of("", CrashMessage.appendTo("it had lost its power before", log))) {
+    for (String reason : List.of("", CrashMessage.AFTER_POWER_LOSS)) {
       String exit =
           "{\"phase\":\"exited\",\"node\":\"n1\",\"code\":2,\"reason\":\"" + reason + "\"}";
       Recording recording = new Recording(new Script().nemesis("phase", exit).history(), logs);

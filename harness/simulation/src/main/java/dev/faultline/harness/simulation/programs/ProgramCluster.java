@@ -2,6 +2,7 @@ package dev.faultline.harness.simulation.programs;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
+import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.FileTree;
@@ -567,7 +568,7 @@ public final class ProgramCluster extends VirtualCluster {
     String missed = node.machine.missed();
     if (missed == null) {
       events.exited(
-          new NodeExit(name, code, node.hasLostPower ? "it had lost its power before" : ""));
+          new NodeExit(name, code, node.hasLostPower ? CrashMessage.AFTER_POWER_LOSS : ""));
     } else {
       events.lost(RefusalMessage.of(name, code, missed, log(name)));
     }
