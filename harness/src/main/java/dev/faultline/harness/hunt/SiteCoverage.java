@@ -34,7 +34,7 @@ public final class SiteCoverage {
    * @param calls its calls in all runs
    * @param hits the action and timing of each kind of failpoint that has hit it, as in {@code crash
    *     after}
-   * @param attempts how many failpoints have been armed for it
+   * @param attempts how many failpoints have been aimed at it
    * @param example the number of a run that reached it
    * @param exampleCalls the most calls that one node made in that run
    */
@@ -95,21 +95,27 @@ public final class SiteCoverage {
     }
     for (FaultWindow window : FaultWindows.of(run.run().history()).windows()) {
       if (window.fault().equals(StandardFault.FAILPOINT.word())) {
-        addFailpoint(window);
+        addFailpoint(window, run.drawn().getOrDefault(FaultSettings.FAILPOINT, ""));
       }
     }
     dropUnusedExamples();
   }
 
-  /** The place of a failpoint begins with its timing, and ends with its site. */
-  private void addFailpoint(FaultWindow window) {
+  /**
+   * The place of a failpoint begins with its timing, and ends with its site. A failpoint for any
+   * rename or sync is no attempt, because it would keep other actions away from the site it hits.
+   *
+   * @param aimed the run's {@code --failpoint} option
+   */
+  private void addFailpoint(FaultWindow window, String aimed) {
     List<String> place = List.of(FaultDescription.place(window).split(" "));
     List<String> hits =
         window.effect() == FaultWindow.Effect.EFFECTIVE
             ? List.of(FaultDescription.shape(window) + " " + place.getFirst())
             : List.of();
     sites.computeIfPresent(
-        place.getLast(), (name, site) -> site.and(new Site(0, 0, hits, 1, 0, 0)));
+        place.getLast(),
+        (name, site) -> site.and(new Site(0, 0, hits, aimed.contains(name) ? 1 : 0, 0, 0)));
   }
 
   /** Adds the sites of another shard of the same hunt. */

@@ -149,14 +149,16 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
         }
       }
     }
-    Failpoint chosen =
-        take(
-            kinds,
-            kind ->
-                site.hits().contains(kind.action().word() + " " + kind.timing().word()) ? 1 : 10,
-            random);
+    Failpoint chosen = take(kinds, kind -> weight(kind, site), random);
     Duration duration = RunDraft.one(chosen.action() == Action.STALL ? STALLS : DOWNTIMES, random);
     return new FailpointText(chosen, "", Duration.ZERO, duration).toString();
+  }
+
+  /** Only a power loss shows whether a file was synced before it was renamed. */
+  private static double weight(Failpoint kind, Site site) {
+    boolean isNew = !site.hits().contains(kind.action().word() + " " + kind.timing().word());
+    boolean testsSync = kind.action() == Action.POWER_LOSS && kind.site().call() == SiteCall.RENAME;
+    return (isNew ? 10 : 1) * (testsSync ? 4 : 1);
   }
 
   /** Removes and returns a random element, with a probability in proportion to its weight. */

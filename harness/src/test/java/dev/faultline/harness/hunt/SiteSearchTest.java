@@ -119,6 +119,28 @@ class SiteSearchTest {
   }
 
   @Test
+  void aFailpointThatWasNotAimedAtASiteIsAHitButNoAttempt() {
+    coverage.add(run(1, Verdict.valid(), Map.of(DEFRAG, 2L), DEFRAG));
+    HuntedRun aimed = run(2, Verdict.valid(), Map.of(LOG, 2L), LOG);
+    aimed.drawn().put(FaultSettings.FAILPOINT, "crash after " + LOG + " call 2");
+    coverage.add(aimed);
+
+    assertThat(coverage.notHit()).isEmpty();
+    assertThat(coverage.sites().values()).map(SiteCoverage.Site::attempts).containsExactly(1L, 0L);
+  }
+
+  @Test
+  void aPowerLossIsPreferredAtARename() {
+    coverage.add(run(1, Verdict.valid(), Map.of(DEFRAG, 2L)));
+
+    var runs = aimed(new SiteSearch(List.of(Action.CRASH, Action.POWER_LOSS), List.of()), coverage);
+
+    assertThat(runs)
+        .filteredOn(run -> failpoints(run).getFirst().failpoint().action() == Action.POWER_LOSS)
+        .hasSizeBetween(runs.size() * 7 / 10, runs.size() * 9 / 10);
+  }
+
+  @Test
   void aRunWithAFindingIsTheExampleOnlyIfThereIsNoOther() {
     coverage.add(run(1, Verdict.valid(), Map.of(LOG, 5L)));
     coverage.add(run(2, Verdict.invalid(), Map.of(LOG, 5L, DEFRAG, 1L)));

@@ -42,6 +42,9 @@ final class SiteMonitor {
     }
   }
 
+  /** How {@code /proc} marks a file that has no name left, and so cannot affect a recovery. */
+  private static final String DELETED = " (deleted)";
+
   private final SyscallTable table;
   private final Map<LinuxThread, TriggeringCall> triggering = new HashMap<>();
 
@@ -137,7 +140,7 @@ final class SiteMonitor {
     try {
       Path file = file(thread);
       Path data = disk(thread).model().directory();
-      return file == null || !file.startsWith(data)
+      return file == null || !file.startsWith(data) || file.toString().endsWith(DELETED)
           ? null
           : sites.onFileCall(node, kind, data.relativize(file), thread.stack());
     } catch (IOException | BadAddressException _) {
