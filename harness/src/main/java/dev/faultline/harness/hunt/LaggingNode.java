@@ -21,8 +21,11 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
   /** From this many writes on, a run has time for only one snapshot. */
   private static final int MANY_WRITES = 1_000;
 
-  /** The writes per second that a simulated cluster can be expected to acknowledge. */
+  /** The writes per second that a simulated Linux program can be expected to acknowledge. */
   private static final int WRITE_RATE = 2_000;
+
+  /** The same for Java servers, whose drivers send one write at a time on each connection. */
+  private static final int JAVA_WRITE_RATE = 125;
 
   @Override
   public void apply(RunDraft run) {
@@ -46,7 +49,8 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
         "partition:isolate-one",
         "pause:one",
         "kill:one");
-    int seconds = 1 + Math.ceilDiv(rule.writes(), WRITE_RATE);
+    int rate = run.space().isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE;
+    int seconds = 1 + Math.ceilDiv(rule.writes(), rate);
     run.set(FaultSettings.FOR, seconds + "s");
     if (rule.writes() < MANY_WRITES) {
       run.set(FaultSettings.EVERY, seconds + "s");
