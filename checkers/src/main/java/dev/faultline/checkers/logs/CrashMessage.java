@@ -43,6 +43,13 @@ public final class CrashMessage {
               + "| C \\| (.*)"
               + "|(?<![\\w-])((?:FATAL|PANIC)\\b.*)");
 
+  /** A log message at the level at which Java servers report why they are about to exit. */
+  private static final Pattern JAVA_ERROR = Pattern.compile("(?<![\\w-])(?:ERROR|SEVERE)\\b");
+
+  /** The first line of a Java exception or of its cause. */
+  private static final Pattern JAVA_EXCEPTION =
+      Pattern.compile("(?:Caused by: )?((?:\\w+\\.)+[\\w$]*(?:Exception|Error)(?:: .*)?)");
+
   /** A line of a Go stack trace that names a function outside the runtime. */
   private static final Pattern GO_FUNCTION =
       Pattern.compile("(?!runtime[./]|panic\\()(?:\\S*/)?(\\w\\S*\\.\\S+)\\(.*\\)");
@@ -79,6 +86,27 @@ public final class CrashMessage {
       Matcher fatal = FATAL.matcher(lines.get(i));
       if (lines.size() - i <= MAX_LINES_AFTER_FATAL && fatal.find()) {
         return Optional.of(normalize(groups(fatal)));
+      }
+    }
+    return loggedException(lines).map(CrashMessage::normalize);
+  }
+
+  /**
+   * Returns the root cause of the last exception that was logged as an error near the end of {@code
+   * lines}. Most Java servers catch a fatal exception, log it, and call {@code System.exit}.
+   */
+  private static Optional<String> loggedException(List<String> lines) {
+    List<String> messages = lines.stream().filter(line -> !line.startsWith("\t")).toList();
+    for (int i = messages.size() - 1;
+        i > Math.max(0, messages.size() - MAX_LINES_AFTER_FATAL);
+        i--) {
+      if (JAVA_EXCEPTION.matcher(messages.get(i)).matches()
+          && JAVA_ERROR.matcher(messages.get(i - 1)).find()) {
+        return messages.subList(i, messages.size()).stream()
+            .map(JAVA_EXCEPTION::matcher)
+            .takeWhile(Matcher::matches)
+            .map(exception -> exception.group(1))
+            .reduce((wrapper, cause) -> cause);
       }
     }
     return Optional.empty();

@@ -61,6 +61,30 @@ class CrashMessageTest {
   }
 
   @Test
+  void aJavaServerIsNamedAfterTheRootCauseOfItsLastError() {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "10:00:01 ERROR Peer - Lost the leader",
+                "java.io.EOFException",
+                "10:00:02 ERROR Main - Unexpected exception, exiting",
+                "java.lang.RuntimeException: cannot start"));
+    lines.addAll(Collections.nCopies(60, "\tat store.Main.run(Main.java:7)"));
+    lines.addAll(
+        List.of(
+            "Caused by: java.io.IOException: epoch 4 is older than entry 71",
+            "\t... 4 more",
+            "10:00:02 WARN Peer - Interrupted",
+            "java.lang.InterruptedException",
+            "10:00:02 ERROR Main - Exiting with code 1"));
+    assertThat(CrashMessage.in(lines))
+        .contains("java.io.IOException: epoch # is older than entry #");
+
+    lines.addAll(Collections.nCopies(60, "10:00:03 INFO Peer - Following"));
+    assertThat(CrashMessage.in(lines)).as("the server survived the error").isEmpty();
+  }
+
+  @Test
   void aPanicIsTheSameFindingWithAndWithoutAPowerLoss(@TempDir Path logs) throws IOException {
     Path log = Files.createDirectory(logs.resolve("n1")).resolve("node.log");
     Files.writeString(log, "panic: page 12 already freed\n");
