@@ -16,4 +16,3 @@ variants:  # hunts choose one value of each; the driver adds maintenance operati
   --auto-aof-rewrite-min-size: [default, 8kb]
   --repl-diskless-sync: [default, no]
   --repl-diskless-load: [default, swapdb]
-snapshot-after: {writes: 1200, arguments: [--repl-backlog-size=16kb]}

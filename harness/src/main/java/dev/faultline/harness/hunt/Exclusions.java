@@ -45,6 +45,7 @@ record Exclusions(List<String> names) implements Strategy {
     return new SearchSpace(
         space.given(),
         faults,
+        space.lacksFaults(),
         space.diskFaults().stream().filter(fault -> permits(fault) && permits("disk")).toList(),
         space.tunings(),
         space.arguments(),

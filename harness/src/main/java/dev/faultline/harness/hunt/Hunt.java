@@ -11,7 +11,6 @@ import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
-import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -145,9 +144,7 @@ public final class Hunt {
 
   /** Returns whether the system file allows no faults and the user has not specified any either. */
   public boolean lacksFaults() {
-    return generator.space().faults().isEmpty()
-        && given.text(FaultSettings.FAULTS).isEmpty()
-        && given.text(FaultSettings.PLAN).isEmpty();
+    return generator.space().lacksFaults();
   }
 
   /**

@@ -169,6 +169,9 @@ public final class ScenarioGenerator {
     fitKeys(scenario.load().concurrency(), run.keys, drawn);
     drawn.computeIfPresent(
         FaultSettings.FAULTS, (unused, faults) -> fitFaults(faults, scenario, run));
+    if (space.lacksFaults()) {
+      keepOnlyMaintenance(run, drawn);
+    }
     removeUnused(scenario, drawn);
     // Linux programs support none of the optional simulator faults.
     if (!space.isLinuxProgram() && given.text(SimulatorFaultOptions.WITH).isEmpty()) {
@@ -188,6 +191,24 @@ public final class ScenarioGenerator {
     if (!arguments.isEmpty()) {
       arguments.addAll(0, space.arguments());
       drawn.put(ClusterSettings.ARGUMENTS, String.join(" ", arguments));
+    }
+  }
+
+  /**
+   * Adds the run's maintenance operations for a system that tolerates no faults. Planning them
+   * would enable the simulator's background faults, so those are disabled explicitly.
+   */
+  private void keepOnlyMaintenance(RunDraft run, Map<ScenarioKey<?>, String> drawn) {
+    List<String> operations =
+        run.addedFaults().stream().filter(space.maintenance()::contains).toList();
+    if (!operations.isEmpty()) {
+      drawn.put(FaultSettings.FAULTS, String.join(",", operations));
+      drawn.put(
+          SimulatorFaultOptions.WITHOUT,
+          Stream.of(SimulatorFault.values())
+              .filter(fault -> !SimulatorFault.ASKED_FOR.contains(fault))
+              .map(SimulatorFault::word)
+              .collect(Collectors.joining(",")));
     }
   }
 
@@ -225,6 +246,7 @@ public final class ScenarioGenerator {
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
         .filter(fault -> fault != SimulatorFault.OPERATORS || space.changesMembers())
+        .filter(fault -> fault != SimulatorFault.BLACKOUT || !space.lacksFaults())
         .filter(fault -> fault == SimulatorFault.SILENCE || !run.isLong)
         .map(SimulatorFault::storedWord)
         .collect(Collectors.joining(","));

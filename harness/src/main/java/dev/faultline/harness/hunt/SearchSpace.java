@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  *
  * @param given the options common to all runs, from the user or the system file
  * @param faults the faults that the system should tolerate: the option text for each kind
+ * @param lacksFaults whether the system file disables faults, and the user has chosen none either
  * @param diskFaults the disk faults that it should tolerate in addition
  * @param tunings the tuning arguments of an in-process server; empty for other systems
  * @param arguments the program arguments among the given options
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
 record SearchSpace(
     GivenOptions given,
     Map<String, String> faults,
+    boolean lacksFaults,
     List<String> diskFaults,
     List<String> tunings,
     List<String> arguments,
@@ -90,6 +92,9 @@ record SearchSpace(
     return new SearchSpace(
         given,
         faults,
+        faults.isEmpty()
+            && asked.text(FaultSettings.FAULTS).isEmpty()
+            && asked.text(FaultSettings.PLAN).isEmpty(),
         isLinuxProgram && !faults.isEmpty() ? diskFaults(asked, scenario, faults) : List.of(),
         RunSetup.isSimulatedInProcess(scenario)
             ? RunSetup.askSimulator(scenario, Simulator::variants)
@@ -238,6 +243,7 @@ record SearchSpace(
     return new SearchSpace(
         given,
         faults,
+        lacksFaults,
         diskFaults.stream().filter(other.diskFaults::contains).toList(),
         tunings,
         arguments,

@@ -10,6 +10,7 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.Variants.SnapshotRule;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,6 +104,25 @@ class SystemVariantsTest {
         .contains("kill", "kill,vacuum")
         .as("a command cannot reach simulated nodes")
         .noneMatch(faults -> faults.contains("backup"));
+  }
+
+  @Test
+  void aSystemThatToleratesNoFaultsGetsMaintenanceAndNothingElse() throws IOException {
+    GivenOptions given = javaSystem("run: {faults: none}\nmaintenance: {vacuum: POST /vacuum}");
+    List<Map<ScenarioKey<?>, String>> runs = runs(given);
+    assertThat(runs).extracting(run -> run.get(FaultSettings.FAULTS)).containsOnly("vacuum", null);
+    assertThat(runs)
+        .allSatisfy(run -> {
+          Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(run)));
+          assertThat(scenario.world().added()).doesNotContain(SimulatorFault.BLACKOUT);
+          if (run.containsKey(FaultSettings.FAULTS)) {
+            assertThat(scenario.world().spared())
+                .contains(SimulatorFault.FLICKER, SimulatorFault.DELAY, SimulatorFault.STALL);
+          }
+        });
+    assertThat(runs(given.with(FaultSettings.FAULTS, "none")))
+        .as("the user has asked for no faults")
+        .noneMatch(run -> run.containsKey(FaultSettings.FAULTS));
   }
 
   @Test
