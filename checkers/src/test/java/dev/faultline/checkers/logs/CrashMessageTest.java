@@ -31,6 +31,7 @@ class CrashMessageTest {
         "{\"level\":\"fatal\",\"ts\":\"1\",\"msg\":\"failed to open WAL\",\"error\":\"open /tmp/a1/0.wal: bad crc\"} => failed to open WAL: open #: bad crc",
         "2026-01-01 10:00:00.1 C | etcdserver: read wal error => etcdserver: read wal error",
         "thread 'main' panicked at src/log.rs:40:9: => panicked at src/log.rs:#:#:",
+        "Kernel pid terminated (application_controller) ({start_failure,store,{bad_file,/tmp/n1/a.dets,7}}) => {start_failure,store,{bad_file,#,#}}",
         "kv: log.c:7: append: Assertion `n > 0' failed. => Assertion `n > #' failed",
         "Exception in thread \"main\" java.io.IOException: no entry 7 => java.io.IOException: no entry #"
       })
