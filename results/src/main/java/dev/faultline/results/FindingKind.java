@@ -49,6 +49,10 @@ public record FindingKind(String checker, String violation) {
           "(?:[\\w#$]+\\.)*[A-Z][\\w#$]*(?:Exception|Error)\\b|(?:[\\w#]+\\.)+[A-Z]|it had lost its power|"
               + CrashMessage.PREFIX);
 
+  /** The keys that an UNKNOWN result lists because none of their final reads succeeded. */
+  private static final Pattern UNREAD_KEYS =
+      Pattern.compile("(?<=^no final read) of .*?(?= succeeded)");
+
   private static final Pattern NUMBER = Pattern.compile("\\d[\\d,.]*( (ns|us|ms|s|min))?");
   private static final Pattern NAME_OR_VALUE = Pattern.compile("\\b([a-z]#|null\\b)");
 
@@ -66,12 +70,12 @@ public record FindingKind(String checker, String violation) {
 
   /** Returns the kind of the first violation in {@code result}, or else of its summary. */
   public static FindingKind of(CheckResult result) {
+    String summary = UNREAD_KEYS.matcher(result.summary()).replaceFirst("");
     return result.violations().stream()
         .findFirst()
         .map(finding -> of(result, finding))
-        .orElseGet(() ->
-            new FindingKind(
-                result.checker(), EarlierKinds.of(EarlierReasons.of(result.summary()))));
+        .orElseGet(
+            () -> new FindingKind(result.checker(), EarlierKinds.of(EarlierReasons.of(summary))));
   }
 
   /** Returns the kind of every violation in {@code results}, the most important first. */

@@ -33,6 +33,18 @@ class FindingKindTest {
     assertThat(FindingKind.parse(stale.toString())).isEqualTo(stale);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"''", "' of queue4'", "' of queue1, queue3, queue9 and 2 more'"})
+  void failedFinalReadsAreOneKindWhateverTheirKeys(String keys) {
+    String reason = "no final read" + keys + " succeeded, but final reads are needed (8 attempts)";
+    CheckResult result =
+        new CheckResult(
+            "linearizable", Verdict.unknown(reason), reason, List.of(), NO_DETAILS, 0, 0);
+    assertThat(FindingKind.of(result).violation()).isEqualTo("no final read succeeded");
+  }
+
   @Test
   void aMoreSpecificKindKeepsItsReleasedNameAsAnAlias() {
     assertThat(
