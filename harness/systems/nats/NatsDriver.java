@@ -166,13 +166,15 @@ public record NatsDriver(Map<String, String> options) implements StoreDriver {
     }
   }
 
-  /** The server sends the snapshot in chunks, each of which must be acknowledged, and ends it with an empty one. */
+  /** The server sends the snapshot in chunks, and ends it with an empty one. Most chunks must be acknowledged. */
   private static void backUp(Connection server) throws Exception {
     Subscription chunks = server.subscribe(server.createInbox());
     request(server, "SNAPSHOT", "{\"deliver_subject\": \"%s\", \"jsck\": true}".formatted(chunks.getSubject()));
     Message chunk;
-    while ((chunk = chunks.nextMessage(QUESTION)) != null && chunk.getReplyTo() != null) {
-      server.publish(chunk.getReplyTo(), null);
+    while ((chunk = chunks.nextMessage(QUESTION)) != null && chunk.getData() != null && chunk.getData().length > 0) {
+      if (chunk.getReplyTo() != null && !chunk.getReplyTo().isEmpty()) {
+        server.publish(chunk.getReplyTo(), null);
+      }
     }
     if (chunk == null) {
       throw new IOException("the snapshot is incomplete");
