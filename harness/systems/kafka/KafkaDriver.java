@@ -8,12 +8,13 @@ import java.util.concurrent.*;
 import kafka.Kafka;
 import kafka.tools.StorageTool;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.*;
 import org.apache.kafka.common.serialization.*;
 
-/** Speaks to Kafka with its own clients. A log is a topic with one partition, made when it is named. */
+/** Accesses Kafka with its own clients. A log is a topic with one partition, created on first use. */
 public class KafkaDriver implements LogDriver {
 
   /** Starts a node, which is broker and controller, in a directory that it formats first. */
@@ -43,14 +44,59 @@ public class KafkaDriver implements LogDriver {
   /** A node leads if it is the controller that the others follow. */
   @Override
   public boolean leads(InetSocketAddress node) throws Exception {
-    Admin admin = asking.computeIfAbsent(node, one -> Admin.create(Map.of(
+    Admin admin = admin(node);
+    int leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+    return brokerId(admin, node) == leader;
+  }
+
+  private Admin admin(InetSocketAddress node) {
+    return asking.computeIfAbsent(node, one -> Admin.create(Map.of(
         "bootstrap.servers", NodeAddresses.text(one),
         "request.timeout.ms", 1_000,
         "default.api.timeout.ms", 1_000)));
-    int leader = admin.describeMetadataQuorum().quorumInfo().get().leaderId();
+  }
+
+  private static int brokerId(Admin admin, InetSocketAddress node) throws Exception {
     return admin.describeCluster().nodes().get().stream()
         .filter(one -> one.port() == node.getPort())
-        .findFirst().orElseThrow().id() == leader;
+        .findFirst().orElseThrow().id();
+  }
+
+  @Override
+  public List<Maintenance> faults() {
+    return List.of(new LeaderTransfer());
+  }
+
+  /** Makes a node the preferred leader of every log, and then asks for the elections. */
+  private class LeaderTransfer implements Maintenance {
+
+    @Override
+    public String name() {
+      return "transfer-leadership";
+    }
+
+    @Override
+    public String description() {
+      return "Reassign the logs so that one server leads them all";
+    }
+
+    @Override
+    public void begin(FaultedNode node) throws Exception {
+      InetSocketAddress address = node.addresses().client();
+      Admin admin = admin(address);
+      int id = brokerId(admin, address);
+      Map<TopicPartition, Optional<NewPartitionReassignment>> reassignments = new LinkedHashMap<>();
+      Set<String> logs = admin.listTopics().names().get();
+      new TreeMap<>(admin.describeTopics(logs).allTopicNames().get()).forEach((log, topic) -> {
+        List<Integer> replicas = topic.partitions().getFirst().replicas().stream()
+            .map(replica -> replica.id())
+            .sorted(Comparator.comparing(replica -> replica != id))
+            .toList();
+        reassignments.put(new TopicPartition(log, 0), Optional.of(new NewPartitionReassignment(replicas)));
+      });
+      admin.alterPartitionReassignments(reassignments).all().get();
+      admin.electLeaders(ElectionType.PREFERRED, reassignments.keySet()).partitions().get();
+    }
   }
 
   @Override

@@ -50,3 +50,9 @@ arguments:
 peers: names
 ports: {peer: 9093, controller: 9094}
 client: KafkaDriver.java
+
+variants:  # hunts choose one value of each; the driver adds a maintenance operation
+  transactions: [2, 2, 0]
+  log.roll.ms: [default, 1000]  # age at which a log starts a new segment
+  metadata.log.max.record.bytes.between.snapshots: [default, 2048]
+  log.index.interval.bytes: [default, 64]

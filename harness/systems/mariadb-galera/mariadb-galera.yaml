@@ -22,3 +22,11 @@ jdbc:  # A COMMIT that the cluster rejects fails with SQLSTATE 40001, like a dea
   append: insert into kv values (:key, :value) on duplicate key update v = concat(v, ' ', values(v))
   replica-position: show status like 'wsrep_last_committed'
   replica-dump: select k, v from kv
+
+variants:  # hunts choose one value of each
+  --wsrep-slave-threads: [default, 4]  # threads that apply the transactions of other servers
+  --wsrep-trx-fragment-size: [default, default, 1]  # 1 replicates each row before the commit
+  --innodb-flush-log-at-trx-commit: [default, 2]
+maintenance:
+  rebuild-table: {sql: alter table kv force}
+  flush-table: {sql: flush table kv}
