@@ -28,7 +28,7 @@ public final class CrashMessage {
   /** A fatal message that is followed by more lines than this did not end the process. */
   private static final int MAX_LINES_AFTER_FATAL = 50;
 
-  /** The last words of Go, Rust, Java, Erlang and C runtimes. A long stack dump may follow. */
+  /** Crash messages of Go, Rust, Java, Erlang and C runtimes. A long stack dump may follow. */
   private static final Pattern PANIC =
       Pattern.compile(
           "^(panic: .*|fatal error: .*|terminate called .*)"
