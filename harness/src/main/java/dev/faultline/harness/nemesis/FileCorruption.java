@@ -4,6 +4,7 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.faultline.harness.SparseFiles;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.fault.Variant.CorruptionShape;
@@ -238,7 +239,8 @@ final class FileCorruption implements Corruption {
           && includes(name)) {
         try (FileChannel channel = FileChannel.open(path, READ, NOFOLLOW_LINKS)) {
           long sizeBytes = channel.size();
-          found.add(new DataFile(name, path, sizeBytes, usedBytes(channel, sizeBytes)));
+          long usedBytes = usedBytes(channel, Math.min(sizeBytes, SparseFiles.endOfData(path)));
+          found.add(new DataFile(name, path, sizeBytes, usedBytes));
         }
       }
     } catch (NoSuchFileException | AccessDeniedException unused) {

@@ -4,6 +4,7 @@ import com.google.common.collect.ImmutableMap;
 import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.SparseFiles;
 import dev.faultline.harness.disk.DiskSweeper;
 import dev.faultline.harness.docker.DockerSweeper;
 import dev.faultline.harness.existing.KeySweeper;
@@ -20,8 +21,6 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.RunSummary.KeptData;
 import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.RandomAccessFile;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -30,12 +29,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /** Manages the files of a run: ledgers, the run directory, and the nodes' data. */
 record RunFiles(RunRequest request, RunListener listener) {
@@ -147,10 +144,8 @@ record RunFiles(RunRequest request, RunListener listener) {
     /** The default limit, which is many times what a node writes in a one-minute run. */
     private static final long STANDARD_BYTES = 8_000_000;
 
-    private static final int BLOCK_BYTES = 4096;
-
     /** The minimum size of a file that is worth scanning for preallocated, unwritten blocks. */
-    private static final long WORTH_BYTES = 16L * BLOCK_BYTES;
+    private static final long WORTH_BYTES = 1 << 16;
 
     NodeData(Path directory) {
       this(directory, STANDARD_BYTES);
@@ -178,7 +173,7 @@ record RunFiles(RunRequest request, RunListener listener) {
         for (Sized file : latestFirst(node)) {
           if (ofNode + file.bytes() <= mostBytes) {
             ofNode += file.bytes();
-            giveBack(file);
+            makeSparse(file);
           } else {
             Files.delete(file.path());
             leftOut += file.bytes();
@@ -206,47 +201,20 @@ record RunFiles(RunRequest request, RunListener listener) {
 
     private static long writtenBytes(Path path) throws IOException {
       long size = Files.size(path);
-      return size < WORTH_BYTES ? size : writtenBytes(path, null);
-    }
-
-    /**
-     * Counts the bytes in blocks that are not all zeros, and copies those blocks to {@code into}
-     * unless it is null.
-     */
-    private static long writtenBytes(Path path, @Nullable RandomAccessFile into)
-        throws IOException {
-      byte[] zeros = new byte[BLOCK_BYTES];
-      byte[] block = new byte[BLOCK_BYTES];
-      long written = 0;
-      try (InputStream in = Files.newInputStream(path)) {
-        long position = 0;
-        for (int read; (read = in.readNBytes(block, 0, BLOCK_BYTES)) > 0; position += read) {
-          if (!Arrays.equals(block, 0, read, zeros, 0, read)) {
-            written += read;
-            if (into != null) {
-              into.seek(position);
-              into.write(block, 0, read);
-            }
-          }
-        }
-      }
-      return written;
+      return size < WORTH_BYTES ? size : SparseFiles.writtenBytes(path);
     }
 
     /**
      * Replaces a mostly unwritten {@code file} with a sparse copy. Truncating would not be enough,
      * because some systems preallocate one large file and write at scattered offsets.
      */
-    private static void giveBack(Sized file) throws IOException {
+    private static void makeSparse(Sized file) throws IOException {
       long size = Files.size(file.path());
       if (file.bytes() >= size / 2) {
         return;
       }
       Path copy = file.path().resolveSibling(file.path().getFileName() + ".sparse");
-      try (RandomAccessFile out = new RandomAccessFile(copy.toFile(), "rw")) {
-        long unused = writtenBytes(file.path(), out);
-        out.setLength(size);
-      }
+      SparseFiles.copy(file.path(), copy);
       Files.setLastModifiedTime(copy, file.changed());
       Files.move(copy, file.path(), StandardCopyOption.REPLACE_EXISTING);
     }
