@@ -2,12 +2,16 @@ package dev.faultline.harness.hunt;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.simulation.sites.CallSite;
 import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.FaultDescription;
 import java.util.Collections;
@@ -18,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -61,6 +66,9 @@ public final class SiteCoverage {
       return (valid ? 2 : 0) + (options.containsKey(FaultSettings.FAILPOINT) ? 0 : 1);
     }
   }
+
+  /** A random name can appear twice, because an aimed run may repeat the seed of its example. */
+  private static final int MAX_RUNS_OF_RANDOM_NAME = 2;
 
   @JsonProperty private final SortedMap<String, Site> sites;
   @JsonProperty private final SortedMap<Long, Example> examples;
@@ -140,8 +148,29 @@ public final class SiteCoverage {
     examples.keySet().retainAll(sites.values().stream().map(Site::example).toList());
   }
 
+  /**
+   * Returns the sites by name, without those that differ from another only in a random file name.
+   *
+   * <p>A site's name has {@code N} for a random suffix only if that contains a digit, and a third
+   * of the suffixes from mkstemp(3) do not. Each would look like a new, rare site and attract
+   * failpoints. Their spelling cannot distinguish them from words, but they hardly ever recur.
+   */
   SortedMap<String, Site> sites() {
-    return Collections.unmodifiableSortedMap(sites);
+    SortedMap<String, Site> distinct = new TreeMap<>(sites);
+    ListMultimap<String, SitePattern> byStack =
+        Multimaps.index(
+            sites.keySet().stream().map(SitePattern::parse).toList(), SitePattern::hash);
+    for (SitePattern general : byStack.values()) {
+      Predicate<String> isRandom = CallSite.randomVariantsOf(general.target());
+      for (SitePattern other : byStack.get(general.hash())) {
+        if (other.call() == general.call() && isRandom.test(other.target())) {
+          distinct.computeIfPresent(
+              other.toString(),
+              (unused, site) -> site.runs > MAX_RUNS_OF_RANDOM_NAME ? site : null);
+        }
+      }
+    }
+    return distinct;
   }
 
   Example example(Site site) {
@@ -150,12 +179,12 @@ public final class SiteCoverage {
 
   /** Returns the number of sites that runs have reached. */
   public int seen() {
-    return sites.size();
+    return sites().size();
   }
 
   /** Returns the names of the sites that no failpoint has hit, the rarest first. */
   public List<String> notHit() {
-    return sites.entrySet().stream()
+    return sites().entrySet().stream()
         .filter(site -> site.getValue().hits.isEmpty())
         .sorted(Comparator.comparingLong(site -> site.getValue().calls))
         .map(Map.Entry::getKey)

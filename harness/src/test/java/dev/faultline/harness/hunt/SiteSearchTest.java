@@ -27,11 +27,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.SequencedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SiteSearchTest {
 
@@ -127,6 +131,51 @@ class SiteSearchTest {
 
     assertThat(coverage.notHit()).isEmpty();
     assertThat(coverage.sites().values()).map(SiteCoverage.Site::attempts).containsExactly(1L, 0L);
+  }
+
+  /**
+   * The templates are those of mkstemp(3), and of the libraries of Python and Rust. An underscore
+   * splits some of Python's names, which leaves a short prefix that recurs.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "sentinel.conf.%s, 6, abcdefghijklmNOPQRSTUVWXYZ01234, 1",
+    "log.17.%s.tmp, 6, abcdefghijklmNOPQRSTUVWXYZ01234, 1",
+    "state/tmp%s, 8, abcdefghijklmnopqrstuvwxyz0123456789_, 2",
+    "state/.tmp%s, 6, abcdefghijklmNOPQRSTUVWXYZ01234, 1"
+  })
+  void randomNamesOfTemporaryFilesAreNotNewSites(
+      String template, int length, String alphabet, int sites) {
+    Random random = new Random(1);
+    for (int number = 1; number <= 200; number++) {
+      String suffix =
+          random
+              .ints(length, 0, alphabet.length())
+              .mapToObj(index -> alphabet.substring(index, index + 1))
+              .collect(Collectors.joining());
+      String kind = CallSite.fileKind(Path.of(template.formatted(suffix)));
+      coverage.add(run(number, Verdict.valid(), Map.of("fsync:" + kind + ":save@cccccc", 1L)));
+    }
+
+    assertThat(coverage.notHit()).hasSize(sites);
+    assertThat(coverage.seen()).isEqualTo(sites);
+  }
+
+  @Test
+  void aFileNameIsNotRandomIfItRecursOrHasItsOwnStackOrCall() {
+    Map<String, Long> common = Map.of(LOG, 5L, "fsync:current.wal:run/save@aaaaaa", 1L);
+    LongStream.rangeClosed(1, 3)
+        .forEach(number -> coverage.add(run(number, Verdict.valid(), common)));
+    coverage.add(
+        run(
+            4,
+            Verdict.valid(),
+            Map.of(
+                "fsync:broken.wal:repair@cccccc", 1L,
+                "unlink:broken.wal:run/save@aaaaaa", 1L,
+                "fsync:snapshot.dat:run/save@aaaaaa", 1L)));
+
+    assertThat(coverage.seen()).isEqualTo(5);
   }
 
   @Test

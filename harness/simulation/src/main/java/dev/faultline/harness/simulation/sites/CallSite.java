@@ -6,7 +6,9 @@ import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -37,6 +39,9 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
   /** A part of a file name that is a number, or is long and has a digit, like a random suffix. */
   private static final Pattern VARIABLE_PART =
       Pattern.compile("(?<![^\\W_])(?=[a-zA-Z]*\\d)(\\p{XDigit}+|[^\\W_]{6,})(?![^\\W_])");
+
+  /** An {@code N} that has replaced a whole {@link #VARIABLE_PART}. */
+  private static final Pattern PLACEHOLDER = Pattern.compile("(?<![a-zA-Z])N(?![a-zA-Z])");
 
   /** A function whose name says no more than that of the call. */
   private static final Pattern WRAPPER = Pattern.compile("(?i).*[._:]f(data)?sync(_\\w+)?");
@@ -171,5 +176,23 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
       kind = kind.isEmpty() ? name : name + "/" + kind;
     }
     return kind.isEmpty() ? "." : kind;
+  }
+
+  /**
+   * Returns a test for the other {@linkplain #fileKind file kinds} that have six or more letters,
+   * or an underscore, where {@code kind} has an {@code N}, as {@code conf.qXwzTb} has for {@code
+   * conf.N}.
+   */
+  public static Predicate<String> randomVariantsOf(String kind) {
+    String name = kind.substring(kind.lastIndexOf('/') + 1);
+    List<String> fixedParts = List.of(PLACEHOLDER.split(name, -1));
+    if (fixedParts.size() == 1) {
+      return unused -> false;
+    }
+    String regex =
+        fixedParts.stream()
+            .map(Pattern::quote)
+            .collect(Collectors.joining("(N|(N[.-])?(\\w{6,}|\\w*_\\w*)([.-]N)?)"));
+    return Pattern.compile(regex).asMatchPredicate().and(other -> !other.equals(name));
   }
 }
