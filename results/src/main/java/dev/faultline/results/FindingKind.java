@@ -7,6 +7,7 @@ import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.checkers.logs.LogsChecker;
+import dev.faultline.checkers.recovery.RecoveryChecker;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -31,13 +32,14 @@ public record FindingKind(String checker, String violation) {
 
   /** Checkers whose findings quote the system under test. */
   private static final List<String> QUOTING_CHECKERS =
-      List.of("logs", AssertionsChecker.NAME, CommandsChecker.NAME);
+      List.of("logs", "recovery", AssertionsChecker.NAME, CommandsChecker.NAME);
 
   /** Checkers that add a symptom, after a colon, to kinds that were released without one. */
   private static final List<String> CHECKERS_WITH_SYMPTOMS =
       List.of("revisions", "linearizable", "replicas");
 
   private static final String EXITED = LogsChecker.Trouble.EXITED.word();
+  private static final String NOT_RECOVERED = RecoveryChecker.Failure.NOT_RECOVERED.word();
 
   /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
   private static final List<String> NAMED_BY_USERS =
@@ -142,7 +144,12 @@ public record FindingKind(String checker, String violation) {
 
   /** Reports whether this kind names a likely cause, or the message of a crash. */
   public boolean hasSymptom() {
-    return !symptom().isEmpty() || violation.startsWith(EXITED + ": " + CrashMessage.PREFIX);
+    return !symptom().isEmpty() || quotesCrash(EXITED) || quotesCrash(NOT_RECOVERED);
+  }
+
+  /** Reports whether this is {@code kind}, followed by the crash message from a node's log. */
+  private boolean quotesCrash(String kind) {
+    return violation.startsWith(kind + ": " + CrashMessage.PREFIX);
   }
 
   private String symptom() {
@@ -172,8 +179,11 @@ public record FindingKind(String checker, String violation) {
   /** Returns the kinds under which this one was reported before its symptom was distinguished. */
   private List<String> broaderViolations() {
     String[] parts = violation.split(": ", 2);
-    if (checker.equals("logs") && violation.startsWith(EXITED + ": " + CrashMessage.PREFIX)) {
+    if (checker.equals("logs") && quotesCrash(EXITED)) {
       return List.of(EXITED, EXITED + ": " + CrashMessage.AFTER_POWER_LOSS);
+    }
+    if (quotesCrash(NOT_RECOVERED)) {
+      return List.of(NOT_RECOVERED);
     }
     if (checker.equals("revisions") && violation.startsWith("missed-change: deletion")) {
       return List.of(parts[0], "torn-write"); // The same write may have set other keys.

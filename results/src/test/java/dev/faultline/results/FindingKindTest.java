@@ -216,6 +216,20 @@ class FindingKindTest {
         .isEqualTo(new FindingKind("any", FindingKind.withoutParticulars(earlier)));
   }
 
+  @Test
+  void crashMessagesSeparateFailuresToRecover() {
+    FindingKind plain = FindingKind.parse("recovery: not-recovered");
+    FindingKind gap = FindingKind.parse("recovery: not-recovered: logged panic: gap");
+
+    assertThat(gap.hasSymptom()).isTrue();
+    assertThat(gap.resembles(FindingKind.parse("recovery: not-recovered: logged panic: full")))
+        .isFalse();
+    assertThat(plain.resembles(gap)).isTrue();
+    assertThat(gap.earlierViolations())
+        .contains(plain.violation())
+        .containsAll(plain.earlierViolations());
+  }
+
   private static FindingKind exit(String reason) {
     return kind("logs", finding(Trouble.EXITED, "it ended").with(About.NOTHING.withWhich(reason)));
   }

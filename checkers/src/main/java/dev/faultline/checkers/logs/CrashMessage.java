@@ -22,6 +22,8 @@ public final class CrashMessage {
   /** The reason that a simulator records if a node exits after an earlier power loss. */
   public static final String AFTER_POWER_LOSS = "it had lost its power before";
 
+  private static final String CAUSED_BY = "Caused by: ";
+
   private static final int TAIL_BYTES = 256 << 10;
   private static final int MAX_LENGTH = 140;
 
@@ -64,12 +66,43 @@ public final class CrashMessage {
 
   /** Returns the message at the end of {@code log}; empty if it has none or cannot be read. */
   public static Optional<String> in(Path log) {
+    return in(tail(log));
+  }
+
+  /**
+   * Returns the panic or uncaught exception among the last messages in {@code log}, for a node that
+   * has not exited. Messages that are merely logged as errors or as fatal do not count, because
+   * healthy servers log those too.
+   */
+  public static Optional<String> recentPanicIn(Path log) {
+    List<String> messages = withoutStackFrames(tail(log));
+    for (int i = messages.size() - 1;
+        i >= Math.max(0, messages.size() - MAX_LINES_AFTER_FATAL);
+        i--) {
+      String panic = messages.get(i);
+      if (PANIC.matcher(panic).find()) {
+        // A wrapper such as CompletionException would use up the length of the message.
+        return messages.subList(i + 1, messages.size()).stream()
+            .takeWhile(line -> line.startsWith(CAUSED_BY))
+            .reduce((wrapper, cause) -> cause)
+            .map(cause -> normalize(cause.substring(CAUSED_BY.length())))
+            .or(() -> in(List.of(panic)));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static List<String> tail(Path log) {
     try (InputStream in = Files.newInputStream(log)) {
       in.skipNBytes(Math.max(0, Files.size(log) - TAIL_BYTES));
-      return in(new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList());
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
     } catch (IOException unused) {
-      return Optional.empty();
+      return List.of();
     }
+  }
+
+  private static List<String> withoutStackFrames(List<String> lines) {
+    return lines.stream().filter(line -> !line.startsWith("\t")).toList();
   }
 
   static Optional<String> in(List<String> lines) {
@@ -97,7 +130,7 @@ public final class CrashMessage {
    * lines}. Most Java servers catch a fatal exception, log it, and call {@code System.exit}.
    */
   private static Optional<String> loggedException(List<String> lines) {
-    List<String> messages = lines.stream().filter(line -> !line.startsWith("\t")).toList();
+    List<String> messages = withoutStackFrames(lines);
     for (int i = messages.size() - 1;
         i > Math.max(0, messages.size() - MAX_LINES_AFTER_FATAL);
         i--) {

@@ -4,6 +4,7 @@ import static dev.faultline.checkers.json.Members.elements;
 import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 
+import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
@@ -18,6 +19,8 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.logs.CrashMessage;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -26,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that the phase {@code heal} is followed by {@code recovered}. A failure to recover is a
@@ -86,7 +90,7 @@ public final class RecoveryChecker implements Checker {
     Judgement judgement =
         heal.isPresent() && recovered.isPresent()
             ? recovered(heal.get(), recovered.get(), availability)
-            : notRecovered(recording.history(), faults);
+            : notRecovered(recording, faults);
     return judgement
         .with("medianNanosToFirstOk", new Json.Obj(medians))
         .with(
@@ -119,7 +123,8 @@ public final class RecoveryChecker implements Checker {
         .with("recoveryNanos", nanos);
   }
 
-  private static Judgement notRecovered(History history, FaultWindows faults) {
+  private static Judgement notRecovered(Recording recording, FaultWindows faults) {
+    History history = recording.history();
     if (faults.windows().isEmpty() && faults.phases().isEmpty()) {
       return new Judgement(List.of(), "the history records no fault to recover from", null);
     }
@@ -142,8 +147,9 @@ public final class RecoveryChecker implements Checker {
     return faults.phases().stream()
         .filter(phase -> phase.event() > heal.event() && END_OF_THE_WAIT.contains(phase.name()))
         .findFirst()
-        .map(
-            next -> othersGoOn(history, faults, heal, next).orElseGet(() -> noRecovery(heal, next)))
+        .map(next ->
+            othersGoOn(history, faults, heal, next)
+                .orElseGet(() -> noRecovery(heal, next, recording.logDirectory())))
         .orElseGet(() -> unknown("the history ends before the wait for recovery was over"));
   }
 
@@ -163,7 +169,7 @@ public final class RecoveryChecker implements Checker {
                     .formatted(fault.detail())));
   }
 
-  private static Judgement noRecovery(Phase heal, Phase next) {
+  private static Judgement noRecovery(Phase heal, Phase next, @Nullable Path logs) {
     String missing = text(next.value(), Phase.MISSING);
     String claim =
         "the cluster did not recover within %s after all faults were healed at %s%s"
@@ -186,6 +192,12 @@ public final class RecoveryChecker implements Checker {
                       ? "Faultline itself ran " + Times.span(lateNanos) + " late"
                       : tasks + " runnable tasks per CPU"));
     }
+    About about = About.NOTHING;
+    HiddenCrash crash = HiddenCrash.find(logs, missing).orElse(null);
+    if (crash != null) {
+      about = about.withWhich(CrashMessage.PREFIX + crash.message()).withNodes(crash.node());
+      claim += "; " + crash.node() + " " + about.which();
+    }
     List<Integer> events = List.of(heal.event(), next.event());
     Finding finding =
         new Finding(
@@ -195,6 +207,7 @@ public final class RecoveryChecker implements Checker {
                 null,
                 events,
                 List.of())
+            .with(about)
             .withImpossibleEvent(next.event());
     return new Judgement(List.of(finding), "", null);
   }

@@ -2,8 +2,10 @@ package dev.faultline.checkers.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.About;
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
@@ -12,15 +14,24 @@ import dev.faultline.checkers.faults.Availability;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RecoveryCheckerTest {
 
   private static final String PARTITION =
       "{\"id\":\"%s\",\"fault\":\"partition\",\"targets\":[\"n1\"],\"effect\":\"%s\","
           + "\"detail\":\"isolate n1\"}";
+
+  private static final String UNCAUGHT =
+      "Exception in thread \"main\" java.util.concurrent.CompletionException: failed\n"
+          + "\tat Server.main(Server.java:1)\n".repeat(80)
+          + "Caused by: java.io.IOException: gap after entry 202\n";
 
   @Test
   void recovered() {
@@ -47,6 +58,39 @@ class RecoveryCheckerTest {
           Sentences.check(RecoveryChecker.Failure.NOT_RECOVERED, finding);
           assertThat(finding.events()).containsExactly(2, 3);
         });
+  }
+
+  @Test
+  void aNodeThatCrashedWithoutExitingIsQuoted(@TempDir Path logs) throws IOException {
+    Finding finding = withLog(logs, "no answer from n3, n1", UNCAUGHT + "INFO still running\n");
+
+    assertThat(finding.about().which()).isEqualTo("logged java.io.IOException: gap after entry #");
+    assertThat(finding.claim()).endsWith("; n1 " + finding.about().which());
+    assertThat(withLog(logs, "no answer from n1", "panic: bad index 7\n").about().which())
+        .isEqualTo("logged panic: bad index #");
+  }
+
+  @Test
+  void oldCrashesOtherNodesAndLoggedErrorsAreNotBlamed(@TempDir Path logs) throws IOException {
+    assertThat(
+            List.of(
+                withLog(logs, "no answer from n1", UNCAUGHT + "INFO restarted\n".repeat(60)),
+                withLog(logs, "no answer from n10", UNCAUGHT),
+                withLog(logs, "no answer from n1", "FATAL: the database is starting\n"),
+                withLog(
+                    logs, "no answer from n1", "ERROR retrying\njava.io.IOException: refused\n")))
+        .map(Finding::about)
+        .containsOnly(About.NOTHING);
+  }
+
+  private static Finding withLog(Path logs, String missing, String logOfN1) throws IOException {
+    Files.writeString(Files.createDirectories(logs.resolve("n1")).resolve("node.log"), logOfN1);
+    Script script =
+        unrecovered("{\"phase\":\"unrecovered\",\"missing\":\"%s\"}".formatted(missing));
+    return new RecoveryChecker()
+        .check(new Recording(script.history(), logs), Budget.standard())
+        .violations()
+        .getFirst();
   }
 
   @Test

@@ -65,7 +65,7 @@ public final class FindingMatcher {
     this.crashMessage = isCrash ? lastError(original, results) : Optional.empty();
     this.isGeneric =
         original.kind().violation().equals(NO_ORDER)
-            || finding.is(RecoveryChecker.Failure.NOT_RECOVERED)
+            || (finding.is(RecoveryChecker.Failure.NOT_RECOVERED) && !original.kind().hasSymptom())
             || (crashMessage.isEmpty() && isUnexplainedExit(finding));
     this.needsRestart = hasRestart(original, isGeneric ? List.of() : original.nodes());
   }

@@ -1,0 +1,45 @@
+package dev.faultline.checkers.recovery;
+
+import dev.faultline.checkers.logs.CrashMessage;
+import dev.faultline.checkers.logs.LogFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node that has crashed without exiting. A JVM keeps running after its main thread has thrown if
+ * other threads have started, and a wrapper script can outlive its server.
+ *
+ * @param message the panic or uncaught exception; see {@link CrashMessage}
+ */
+record HiddenCrash(String node, String message) {
+
+  /**
+   * Returns the first node that did not recover and whose log ends with a crash message.
+   *
+   * @param missing what the cluster lacked to recover, such as {@code no answer from n1, n3}. A
+   *     history records the affected nodes only in this text.
+   */
+  static Optional<HiddenCrash> find(@Nullable Path logs, String missing) {
+    List<String> words = List.of(missing.split("[\\s,;:()]+"));
+    try {
+      for (Path directory : LogFiles.in(logs, "*")) {
+        String node = directory.getFileName().toString();
+        if (!words.contains(node)) {
+          continue;
+        }
+        for (Path log : LogFiles.in(directory, "*.log").reversed()) {
+          Optional<String> message = CrashMessage.recentPanicIn(log);
+          if (message.isPresent()) {
+            return Optional.of(new HiddenCrash(node, message.get()));
+          }
+        }
+      }
+    } catch (IOException unused) {
+      // The logs checker reports unreadable logs.
+    }
+    return Optional.empty();
+  }
+}
