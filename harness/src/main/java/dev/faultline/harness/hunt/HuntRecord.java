@@ -150,6 +150,13 @@ public final class HuntRecord {
         }
       }
     }
+    if (finding.kept() != null && both.kept() != null) {
+      // Storing this run has moved 'latest' to it, and it may just have been deleted.
+      RunDirectory kept = new RunDirectory(Path.of(both.kept()));
+      if (Files.exists(kept.historyNdjson())) {
+        kept.makeLatest();
+      }
+    }
     return both.runs() == 1;
   }
 
