@@ -16,4 +16,12 @@ if [ ! -e "$data/modules/peers.beam" ]; then
   erlc -o "$data/modules" "$(dirname "$0")/peers.erl"
   sync "$data/modules/peers.beam" "$data/modules" "$data/server" "$data"
 fi
+# Pass each argument ra.NAME=VALUE to Ra, the Raft library of quorum queues.
+for argument; do
+  shift
+  case $argument in
+    ra.*=*) setting=${argument#ra.}; set -- "$@" -ra "${setting%%=*}" "${setting#*=}" ;;
+    *) set -- "$@" "$argument" ;;
+  esac
+done
 exec $server -pa "$data/modules" -epmd_module peers "$@"

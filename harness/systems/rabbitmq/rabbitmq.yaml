@@ -29,3 +29,7 @@ run: {nodes: 3, workload: queue, duplicates: allowed, faults: [kill, pause, part
 
 libraries: ["com.rabbitmq:amqp-client:5.38.0"]
 client: RabbitDriver.java
+
+variants:  # hunts choose one value of each
+  ra.wal_max_entries: [default, 50, 200]  # a full write-ahead log is flushed to the queues' segment files
+  ra.segment_max_entries: [default, 32]
