@@ -48,7 +48,13 @@ public class RatisServer extends BaseStateMachine {
         .setProperties(settings)
         .setOption(RaftStorage.StartupOption.RECOVER)
         .build();
-    server.start();
+    try {
+      server.start();
+    } catch (IOException | RuntimeException e) { // Threads of Ratis would keep the JVM running.
+      System.err.println("ERROR The server failed to start");
+      e.printStackTrace();
+      System.exit(1);
+    }
     while (server.getDivision(GROUP).getInfo().isAlive()) {
       Thread.sleep(1_000);
     }
