@@ -171,6 +171,11 @@ final class Rewriter implements Hooks.Definer {
   /** Rewrites a class that is not part of the JDK. */
   @Override
   public byte[] define(@Nullable ClassLoader loader, @Nullable String name, byte[] bytes) {
+    // Faultline uses JNA outside the simulation. System.load binds a library to its caller's class
+    // loader, so JNA would not find its native methods if a hook made that call.
+    if (isOwn(loader) && "com.sun.jna.Native".equals(name)) {
+      return bytes;
+    }
     SharedLoader.Outlines outlines = isOwn(loader) ? null : SharedLoader.outlines(loader);
     if (outlines != null) {
       ClassReader reader = new ClassReader(bytes);
