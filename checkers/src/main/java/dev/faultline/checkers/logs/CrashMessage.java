@@ -36,7 +36,7 @@ public final class CrashMessage {
           "^(panic: .*|fatal error: .*|terminate called .*)"
               + "|^thread '.*'.* (panicked at .*)"
               + "|^Exception in thread \"main\" (.*)"
-              + "|^Kernel pid terminated \\(\\w+\\) \\((.*)\\)"
+              + "|^Kernel pid terminated \\(\\w+\\) \\((.*?)\\)?$" // May be truncated.
               + "|(Assertion [`'].*' failed)");
 
   /** Fatal messages of zap, of etcd's older logger, and of loggers that name the level. */
@@ -60,7 +60,8 @@ public final class CrashMessage {
   /** Absolute paths, addresses and identifiers in hexadecimal, and numbers. */
   private static final Pattern VARYING =
       Pattern.compile(
-          "(?<![\\w.])/[^\\s:,\"')]+|\\b0x\\p{XDigit}+|\\b(?=[a-f]*\\d)[0-9a-f]{4,}\\b|\\d+");
+          "(?<![\\w.])/[^\\s:,\"')]+|\\b0x\\p{XDigit}+|\\b(?=[a-f]*\\d)[0-9a-f]{4,}\\b"
+              + "|\\b(?=[A-F]*\\d)[0-9A-F]{6,}\\b|\\b\\p{XDigit}{8,}\\b|\\d+");
 
   private CrashMessage() {}
 

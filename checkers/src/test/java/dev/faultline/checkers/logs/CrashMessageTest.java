@@ -26,12 +26,14 @@ class CrashMessageTest {
       value = {
         "panic: tocommit(12) is out of range [lastIndex(11)] => panic: tocommit(#) is out of range [lastIndex(#)]",
         "panic: member 8e9e05c52164694d not found [recovered] => panic: member # not found",
+        "panic: BAD checksum 9D87DA64, not EECEFACC or eecefacc => panic: BAD checksum #, not # or #",
         "panic: want 3, but got 4 => panic: want # but got #",
         "fatal error: concurrent map writes => fatal error: concurrent map writes",
         "{\"level\":\"fatal\",\"ts\":\"1\",\"msg\":\"failed to open WAL\",\"error\":\"open /tmp/a1/0.wal: bad crc\"} => failed to open WAL: open #: bad crc",
         "2026-01-01 10:00:00.1 C | etcdserver: read wal error => etcdserver: read wal error",
         "thread 'main' panicked at src/log.rs:40:9: => panicked at src/log.rs:#:#:",
         "Kernel pid terminated (application_controller) ({start_failure,store,{bad_file,/tmp/n1/a.dets,7}}) => {start_failure,store,{bad_file,#,#}}",
+        "Kernel pid terminated (application_controller) ({start_failure,store,{bad_fi => {start_failure,store,{bad_fi",
         "kv: log.c:7: append: Assertion `n > 0' failed. => Assertion `n > #' failed",
         "Exception in thread \"main\" java.io.IOException: no entry 7 => java.io.IOException: no entry #"
       })
