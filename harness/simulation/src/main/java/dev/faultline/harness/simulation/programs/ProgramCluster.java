@@ -101,6 +101,7 @@ public final class ProgramCluster extends VirtualCluster {
   private @Nullable MemberChanges members;
   private @Nullable Upgrade upgrade;
   private SimulatorFaultRates settings;
+  private boolean isClosed;
 
   /** The number of fsyncs by machines that have since been replaced. */
   private long earlierSyncs;
@@ -797,8 +798,13 @@ public final class ProgramCluster extends VirtualCluster {
     return clientHost.clients(timeout);
   }
 
+  /** Idempotent, because a time limit can abandon a run that has just closed its cluster. */
   @Override
   public void close() throws IOException {
+    if (isClosed) {
+      return;
+    }
+    isClosed = true;
     if (members != null) {
       members.close();
     }

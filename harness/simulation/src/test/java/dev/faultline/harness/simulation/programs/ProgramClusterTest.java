@@ -103,6 +103,14 @@ class ProgramClusterTest {
   }
 
   @Test
+  void closingTwiceReleasesEachMachineOnce() throws Exception {
+    cluster.close();
+    cluster.close();
+
+    assertThat(calls).containsExactly("kill", "close");
+  }
+
+  @Test
   void anExitOfANodeIsReported() {
     machines.getFirst().exited().accept(1);
 
