@@ -217,7 +217,7 @@ public final class HuntRecord {
   @JsonProperty(value = "callSites", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
   @Nullable SiteCoverage storedCallSites() {
-    return callSites.seen() == 0 ? null : callSites;
+    return callSites.isEmpty() ? null : callSites;
   }
 
   @JsonProperty(value = "callSites", isRequired = OptBoolean.FALSE)

@@ -161,7 +161,10 @@ public final class SiteCoverage {
         Multimaps.index(
             sites.keySet().stream().map(SitePattern::parse).toList(), SitePattern::hash);
     for (SitePattern general : byStack.values()) {
-      Predicate<String> isRandom = CallSite.randomVariantsOf(general.target());
+      Predicate<String> isRandom = CallSite.randomVariantsOf(general.target()).orElse(null);
+      if (isRandom == null) {
+        continue;
+      }
       for (SitePattern other : byStack.get(general.hash())) {
         if (other.call() == general.call() && isRandom.test(other.target())) {
           distinct.computeIfPresent(
@@ -175,6 +178,10 @@ public final class SiteCoverage {
 
   Example example(Site site) {
     return Objects.requireNonNull(examples.get(site.example));
+  }
+
+  boolean isEmpty() {
+    return sites.isEmpty();
   }
 
   /** Returns the number of sites that runs have reached. */

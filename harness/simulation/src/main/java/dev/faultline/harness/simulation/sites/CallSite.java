@@ -6,6 +6,7 @@ import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -181,18 +182,18 @@ public record CallSite(SitePattern name, List<StackFrame> stack) {
   /**
    * Returns a test for the other {@linkplain #fileKind file kinds} that have six or more letters,
    * or an underscore, where {@code kind} has an {@code N}, as {@code conf.qXwzTb} has for {@code
-   * conf.N}.
+   * conf.N}. The result is empty if {@code kind} has no {@code N}.
    */
-  public static Predicate<String> randomVariantsOf(String kind) {
+  public static Optional<Predicate<String>> randomVariantsOf(String kind) {
     String name = kind.substring(kind.lastIndexOf('/') + 1);
     List<String> fixedParts = List.of(PLACEHOLDER.split(name, -1));
     if (fixedParts.size() == 1) {
-      return unused -> false;
+      return Optional.empty();
     }
     String regex =
         fixedParts.stream()
             .map(Pattern::quote)
             .collect(Collectors.joining("(N|(N[.-])?(\\w{6,}|\\w*_\\w*)([.-]N)?)"));
-    return Pattern.compile(regex).asMatchPredicate().and(other -> !other.equals(name));
+    return Optional.of(Pattern.compile(regex).asMatchPredicate().and(other -> !other.equals(name)));
   }
 }
