@@ -82,14 +82,14 @@ final class CampaignCommand extends FaultlineCommand {
   @Nullable String time;
 
   @Option(
-      names = "--seeds",
+      names = "--runs",
       paramLabel = "N",
       description =
-          "Number of runs for each configuration in the matrix. Default: from the campaign file.")
+          "Number of runs of each configuration in the matrix, each with its own seed. Default: `seeds` in the campaign file.")
   @Nullable String seeds;
 
   @Option(
-      names = "--at-once",
+      names = "--threads",
       paramLabel = "N",
       description =
           "Number of runs in parallel. Each needs two idle cores, or one if simulated. Default: 1.")
@@ -127,7 +127,7 @@ final class CampaignCommand extends FaultlineCommand {
     RunOutput screen = new RunOutput(err(), progress);
     output.check(this);
     if (atOnce < 1) {
-      throw mistake("--at-once must be at least 1, not " + atOnce);
+      throw mistake("--threads must be at least 1, not " + atOnce);
     }
     if (output.against != null && !Files.exists(output.against)) {
       throw mistake("--against: " + output.against + " does not exist");
@@ -189,7 +189,7 @@ final class CampaignCommand extends FaultlineCommand {
         seeds == null
             ? campaignFile
             : campaignFile.withSeeds(
-                read("--seeds", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
+                read("--runs", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
     Map<ScenarioKey<?>, String> stronger = ScenarioOptions.commandLine(spec);
     String given = stronger.remove(Scenario.SEED);
     Seed seed =

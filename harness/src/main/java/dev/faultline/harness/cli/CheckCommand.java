@@ -90,13 +90,15 @@ final class CheckCommand extends FaultlineCommand {
       names = "--keys",
       paramLabel = "KEYS",
       split = ",",
-      description = "Check only these comma-separated keys. Default: all.")
+      description =
+          "Check only the keys with these comma-separated names. Unlike in `run`, this is not a number of keys. Default: all.")
   List<String> keys = List.of();
 
   @Option(
-      names = "--timeout",
+      names = "--check-time",
       paramLabel = "TIME",
-      description = "Time limit for checking each file. Default: 60s.")
+      description =
+          "Time limit for checking each file. If it is exceeded, the verdict is UNKNOWN. Default: 60s.")
   String timeout = "60s";
 
   @Option(
@@ -215,7 +217,7 @@ final class CheckCommand extends FaultlineCommand {
       Duration time = HumanDuration.parse(timeout);
       return new Budget(time, bytes);
     } catch (PlanException e) {
-      throw new UserError("--timeout", e.advice());
+      throw new UserError("--check-time", e.advice());
     }
   }
 

@@ -35,9 +35,9 @@ record CommandHelp(CommandSpec command) {
           "faultline run", options("system cluster workload faults nodes duration seed file"),
           "faultline hunt",
               options("system time-limit runs until-found workload faults deviation seed file"),
-          "faultline campaign", options("time-limit seeds label resume out against"),
+          "faultline campaign", options("time-limit runs label resume out against"),
           "faultline compare", options("systems runs fail-if-slower cluster workload faults file"),
-          "faultline check", options("model keys timeout json"));
+          "faultline check", options("model keys check-time json"));
 
   private static final String EXAMPLES = "Examples:";
   private static final int MAX_WIDTH = 100;

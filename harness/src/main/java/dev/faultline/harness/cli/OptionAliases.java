@@ -15,6 +15,13 @@ final class OptionAliases {
   private static final Map<String, String> ALIASES =
       ImmutableMap.of("--time-limit", "--for", "--baseline", "--beside");
 
+  /** Aliases that only one command has, by the names of the command and the option. */
+  private static final Map<String, String> COMMAND_ALIASES =
+      ImmutableMap.of(
+          "campaign --runs", "--seeds",
+          "campaign --threads", "--at-once",
+          "check --check-time", "--timeout");
+
   private OptionAliases() {}
 
   /** Adds a hidden option for each alias, bound to the same value as the option itself. */
@@ -29,7 +36,9 @@ final class OptionAliases {
   /** Returns the alias of {@code option}, if it has one in this command. */
   static Optional<String> of(CommandSpec command, OptionSpec option) {
     if (!(option.userObject() instanceof ScenarioKey<?> key)) {
-      return Optional.ofNullable(ALIASES.get(option.longestName()));
+      String name = option.longestName();
+      return Optional.ofNullable(COMMAND_ALIASES.get(command.name() + " " + name))
+          .or(() -> Optional.ofNullable(ALIASES.get(name)));
     }
     // Where a command has both --time-limit and --fault-duration, --for means the time limit.
     return Optional.of("--" + key.storedWord())

@@ -82,16 +82,16 @@ class CampaignCommandTest {
 
   @Test
   void runsThatAreMadeSideBySideAreTheSame() throws IOException {
-    Kept oneByOne = campaign("one", "--seeds", "1");
-    Kept atOnce = campaign("several", "--seeds", "1", "--at-once", "3");
+    Kept oneByOne = campaign("one", "--runs", "1");
+    Kept atOnce = campaign("several", "--runs", "1", "--threads", "3");
 
     assertThat(atOnce.campaign().cells()).hasSize(4).allMatch(cell -> cell.outcome() != null);
     for (int i = 0; i < 4; i++) {
       assertThat(history(atOnce, atOnce.campaign().cells().get(i)))
           .hasSameTextualContentAs(history(oneByOne, oneByOne.campaign().cells().get(i)));
     }
-    assertThat(refused(SMALL, "--seeds", "0")).contains("between 1 and 100000");
-    assertThat(refused(SMALL, "--at-once", "0")).contains("--at-once must be at least 1");
+    assertThat(refused(SMALL, "--runs", "0")).contains("between 1 and 100000");
+    assertThat(refused(SMALL, "--threads", "0")).contains("--threads must be at least 1");
   }
 
   @Test

@@ -168,7 +168,7 @@ class CheckCommandTest {
     assertThat(run("check", "--memory", "512", file).err())
         .contains("512 bytes")
         .contains("add the suffix m");
-    assertThat(run("check", "--memory", "64m", "--timeout", "5s", file).status()).isZero();
+    assertThat(run("check", "--memory", "64m", "--check-time", "5s", file).status()).isZero();
     assertThat(run("check", "--format", "ndjson", file).status()).isEqualTo(254);
     assertThat(run("check", "--model", "quue", file).err()).contains("did you mean 'queue'?");
   }

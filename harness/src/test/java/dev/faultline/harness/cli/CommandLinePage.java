@@ -232,7 +232,7 @@ final class CommandLinePage {
     page.heading(2, "Former names");
     page.text(
         """
-        Renamed options still work under their former names, on the command line and as keys in files. Stored results,
+        Renamed options still work under their former names, and so do the corresponding keys in files. Stored results,
         such as `hunt.json` and a run's `scenario.yaml`, use the former names. The same holds for
         [simulator faults](simulator-faults.md#former-names).
         """);

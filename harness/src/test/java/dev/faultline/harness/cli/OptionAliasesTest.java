@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class OptionAliasesTest {
@@ -65,6 +67,30 @@ class OptionAliasesTest {
     assertThat(List.of(hunt.time, hunt.beside, shrink.time, campaign.time))
         .containsExactly("2m", "etcd", "3m", "4m");
     assertThat(given("hunt --for 2m").options()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "campaign, --runs, --seeds, 7",
+    "campaign, --threads, --at-once, 3",
+    "check, --check-time, --timeout, 5s"
+  })
+  void aliasSetsTheOptionButIsNotInTheHelp(
+      String command, String option, String alias, String value) {
+    for (String name : List.of(option, alias)) {
+      CommandLine parsed = parse(String.join(" ", command, "file", name, value));
+      Object actual = parsed.getCommandSpec().findOption(option).getValue();
+
+      assertThat(actual).hasToString(value);
+    }
+    assertThat(run(command, "--help").out()).contains(option).doesNotContain(alias);
+  }
+
+  @Test
+  void timeoutOfARunIsNotItsCheckTime() {
+    var options = ScenarioOptions.commandLine(parse("run --timeout 5s").getCommandSpec());
+
+    assertThat(options.keySet()).extracting(key -> key.word()).containsExactly("timeout");
   }
 
   @Test

@@ -22,7 +22,7 @@ class LabCommandsTest {
           evidence                      | 254 | planted or etcd-bugs
           evidence detection no-such    | 254 | unknown deviation
           evidence planted no-such      | 254 | no such bug
-          evidence soundness --at-once 0 | 254 | --at-once must be at least 1
+          evidence soundness --at-once 0 | 254 | must be at least 1
           """)
   void areThereAndRefuseWhatCannotBe(String line, int status, String said) {
     StringWriter out = new StringWriter();
