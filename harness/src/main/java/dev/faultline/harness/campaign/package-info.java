@@ -8,6 +8,9 @@
  * dev.faultline.harness.campaign.AcceptedFindings} lists known findings that do not fail a
  * campaign.
  *
+ * <p>Every configuration is validated before the first run, so that a mistake does not surface
+ * hours later.
+ *
  * <p>Tested by {@code CampaignCommandTest}.
  */
 @NullMarked

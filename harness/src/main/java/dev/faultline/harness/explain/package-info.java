@@ -9,6 +9,9 @@
  *   <li>{@code Experiments} runs variations of the run: branches from several times, and runs that
  *       lack one fault. {@code LogAnalysis} compares their logs.
  * </ol>
+ *
+ * <p>The replay's history must equal the stored one. Otherwise it is a different run, and nothing
+ * from it is shown.
  */
 @NullMarked
 package dev.faultline.harness.explain;

@@ -9,6 +9,10 @@
  * dev.faultline.harness.loop.Scheduler}. Every step has a deadline, so a hung client, node or fault
  * cannot hang the run.
  *
+ * <p>{@code RecoveryWait} defines recovery. The final reads are made even if the cluster did not
+ * recover. The workload's verdict is VALID only if the reads could have revealed a violation
+ * ({@code Observations}).
+ *
  * <p>A {@link dev.faultline.harness.run.RunEnvironment} supplies time, threads and the cluster.
  * {@link dev.faultline.harness.run.LocalEnvironment} uses the real machine, and is the only place
  * where a run blocks. Tests execute whole runs in virtual time on a single thread; see {@code

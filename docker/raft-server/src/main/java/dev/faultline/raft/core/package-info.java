@@ -27,6 +27,13 @@
  * configuration applies again. On the leader, {@code Reconfiguration} decides which change may go
  * next.
  *
+ * <p>Membership changes one server at a time (Raft thesis, chapter 4), so the old and new
+ * majorities overlap. Joint consensus would complicate every election and commit, and needs two log
+ * entries per change, although users typically add or remove one node. The cost is that replacing
+ * three nodes takes three removals and three additions. The log determines only who is a member.
+ * Peer addresses come from each node's arguments, so that a proxy can be placed between any two
+ * nodes.
+ *
  * <p>A client waits only for a majority. A new entry is therefore sent immediately to the followers
  * whose clients are waiting for it, and to as many others as a majority requires. The remaining
  * followers receive it slightly later, in a batch. The same applies to commit index updates. If the

@@ -9,8 +9,8 @@
  * <p><b>Design.</b> Each node reaches each other node through a dedicated proxy, which disappears
  * with the harness. The proxies implement Toxiproxy's HTTP API and are controlled only through it,
  * with the client library toxiproxy-java. {@link dev.faultline.harness.proxy.LinkProxies} is the
- * client side, and {@link dev.faultline.harness.proxy.ToxiproxyServer} is the embedded server. A
- * fault is a {@code LinkState} on the client side and a {@code Toxic} on the server side. A
+ * client side, and {@link dev.faultline.harness.proxy.ToxiproxyServer} is our own server for that
+ * API. A fault is a {@code LinkState} on the client side and a {@code Toxic} on the server side. A
  * connection consists of two {@code Pipe}s on one Netty event loop, each of which forwards data as
  * the toxics allow.
  *
@@ -28,6 +28,13 @@
  * connections, because a stream with a gap cannot be reused. If messages travel on connections
  * opened by either side, the same link also includes the downstream direction of the proxy
  * n2-to-n1.
+ *
+ * <p>etcd needs such two-way links: a member has a single URL, and most messages from member i to
+ * member j travel in the response to a request from j. {@code PeerRouting} lists the ways to route
+ * a system's traffic through the proxies.
+ *
+ * <p>The proxies forward raw bytes, so TLS passes through them. A node's certificate must therefore
+ * also list the host names of its proxies.
  *
  * <p>Tested by {@code ToxicsTest} (a toxic's effect on bytes), {@code LinkDirectionsTest} (which
  * bytes belong to a link), {@code LinkProxiesTest} and {@code EtcdPartitionIT}.

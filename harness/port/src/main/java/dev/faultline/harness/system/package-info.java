@@ -15,6 +15,13 @@
  * class registered in a plugin's {@code META-INF/services}. The bundled server and etcd are
  * registered in that last way.
  *
+ * <p>For common data types, a driver implements only a narrow interface: {@code StoreDriver} for
+ * keys and values, {@code LockDriver} for locks, {@code LogDriver} for message logs, or {@code
+ * QueueDriver} for queues.
+ *
+ * <p>{@code SystemUnderTest.withTls} returns a copy of the system whose clients and probes use TLS,
+ * so the code that calls them does not depend on that setting.
+ *
  * <p>Verifying a network fault depends on the peer probe. A probe takes the same path as peer
  * traffic, through the same proxies, so it must wait for a response from the node itself. An
  * accepted connection proves nothing, because the proxy accepts it.

@@ -20,6 +20,9 @@
  * dev.faultline.harness.simulation.SimulatorFaultRates}), so a bug that needs slow disks and a
  * perfect network is found in a different run than one that needs the opposite.
  *
+ * <p>The network counts the messages that each planned fault affects. If no probe confirmed the
+ * fault, that count decides whether it was effective.
+ *
  * <h2>Determinism</h2>
  *
  * Neither this package nor any node may use real time, unseeded randomness or threads, or depend on

@@ -50,6 +50,15 @@
  * The simulating JVM uses only the C1 compiler. In code that runs at every stop, single off-heap
  * accesses, streams and records as map keys therefore cost more than the kernel's work. Copy memory
  * in bulk, and write {@code equals} by hand for such keys.
+ *
+ * <h2>Packages and tests</h2>
+ *
+ * <p>Each subpackage uses only those before it: {@code abi}, {@code trace}, {@code stack}, {@code
+ * fs}, {@code task}, {@code net} and {@code syscalls}. {@code LinuxArchitectureTest} enforces that.
+ *
+ * <p>To fix a system call, first add a failing case to the C programs in {@code
+ * src/test/resources/programs}. {@code ConformanceIT} requires the same output from them on the
+ * real kernel and in the simulator.
  */
 @NullMarked
 package dev.faultline.harness.linux;
