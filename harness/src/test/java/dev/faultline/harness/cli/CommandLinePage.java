@@ -180,7 +180,7 @@ final class CommandLinePage {
             case "huntedMillis" -> "The real time spent, in milliseconds.";
             case "simulatedMillis" -> "The simulated time of all runs, in milliseconds.";
             case "exercised" ->
-                "The objects `workloads`, `faults`, `simulatorFaults` (the optional ones), `faultVariants` and `variants` (the system's), each with the number of runs by name. The last two are absent if they are empty.";
+                "The objects `workloads`, `faults`, `simulatorFaults` (the optional ones), `faultVariants` and `variants` (the system variants), each with the number of runs by name. The last two are absent if they are empty.";
             case "accepted" -> "The number of runs with each accepted finding, by its identifier.";
             case "coverage" ->
                 "The numbers of coverage points `reached` and in `total`, and the names of those `notReached`.";
@@ -222,7 +222,7 @@ final class CommandLinePage {
                 "If `published`, containers are always reached through published ports."),
             List.of(
                 "`FAULTLINE_MAX_UPLOAD_MB`",
-                "Limit on the size of the files uploaded to an SSH host. Default: 64."),
+                "Limit on the size of the files uploaded to an SSH host. Default: 100."),
             List.of("`NO_COLOR`", "If set, output has no colors."),
             List.of(
                 "`CI`", "If set, output has no colors, and progress is printed line by line.")));

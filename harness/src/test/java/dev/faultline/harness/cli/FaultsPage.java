@@ -58,7 +58,7 @@ final class FaultsPage {
 
   private static final List<Column> SIMULATED =
       List.of(
-          new Column("core (`raft`)", "system=raft"),
+          new Column("in-process (`raft`)", "system=raft"),
           new Column("Java (`raft-server`)", "system=raft-server"),
           new Column("Linux (`etcd`)", "system=etcd"));
 
@@ -75,8 +75,8 @@ final class FaultsPage {
     ReferencePage page = new ReferencePage("Faults");
     page.text(
         """
-        `--faults` selects the faults that a run injects. Name a fault, such as `kill`, to get a random variant each time, or
-        name one variant, such as `kill:leader`. `--every` sets the interval between faults, and `--fault-duration` how long
+        `--faults` selects the faults that a run injects. Name a fault, such as `kill`, to get a random *fault variant* each time, or
+        name one, such as `kill:leader`. `--every` sets the interval between faults, and `--fault-duration` how long
         each lasts. A fault can also [target a role, a node or a link](roles.md#fault-targets), as in `kill:db` or `slow:n1-n2`.
         """);
     page.preformatted(
@@ -86,6 +86,7 @@ final class FaultsPage {
         """
         [Upgrades](../how-to/upgrades.md), [corruption](../how-to/corruption.md), [failpoints](../how-to/failpoints.md) and
         [faults of single calls](../how-to/call-faults.md) have their own pages.
+        [Fault behavior](fault-behavior.md) has the details of membership, disk and clock faults.
         You can also define [custom faults](../how-to/custom-faults.md). In simulation,
         [simulator faults](simulator-faults.md) occur in addition to these.
         """);

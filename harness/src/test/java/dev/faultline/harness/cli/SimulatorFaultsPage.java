@@ -28,7 +28,7 @@ final class SimulatorFaultsPage {
             "faultline run --cluster simulated --with leader-churn --without power-loss,bit-rot --seed 1"));
     page.text(
         """
-        Each fault below names the simulators that implement it: *core* for the bundled server and in-process plugins, *Java* for
+        Each fault below names the simulators that implement it: *in-process* for the bundled server and plugins, *Java* for
         unmodified Java servers, and *Linux* for unmodified Linux programs. Other simulators ignore it.
         """);
     page.heading(2, "Faults that the seed enables");
@@ -36,11 +36,12 @@ final class SimulatorFaultsPage {
         """
         Each of these is enabled in about half of all runs, at a random rate, so that one fault cannot always mask another.
         An unmodified server without planned faults gets only `drift`. Workloads that rely on leases never get `clock-jump`.
+        In the Linux simulator, one `stall` in four lasts up to 15 s, so that leases can expire.
         """);
     page.definitions(described(false));
     page.heading(2, "Optional faults");
     page.text(
-        "These require `--with`. A hunt, which runs many randomized simulations, enables them in some of its runs.");
+        "These require `--with`. A hunt, which runs many randomized simulations, enables them in [some of its runs](hunt-strategy.md), except for Linux programs.");
     page.definitions(described(true));
     page.heading(2, "Former names");
     page.text("These names are still accepted, and stored results use them.");
@@ -66,9 +67,9 @@ final class SimulatorFaultsPage {
 
   private static String simulators(SimulatorFault fault) {
     return switch (fault) {
-      case LOSS, DELAY, FLICKER, DRIFT, STALL, SILENCE -> "core, Java, Linux";
-      case BLACKOUT -> "core, Java";
-      case REPETITION, LEAP, OUTAGE, DECAY, TIE, AMBUSH, OPERATORS, COUPS -> "core";
+      case LOSS, DELAY, FLICKER, DRIFT, STALL, SILENCE -> "in-process, Java, Linux";
+      case BLACKOUT -> "in-process, Java";
+      case REPETITION, LEAP, OUTAGE, DECAY, TIE, AMBUSH, OPERATORS, COUPS -> "in-process";
       case RACE, ABSENCE, STATICS -> "Java";
     };
   }

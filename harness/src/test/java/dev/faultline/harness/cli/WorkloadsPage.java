@@ -28,6 +28,7 @@ final class WorkloadsPage {
         A workload defines the operations that clients run and the guarantee that their history is checked against. Choose
         one with `--workload`. If the system's clients cannot perform its operations, Faultline refuses the run and lists
         the workloads that they support. You can also [write a custom workload](../how-to/custom-workload.md).
+        [Workload behavior](workload-behavior.md) describes what the clients do in detail.
         """);
     List<WorkloadFactory> all = new ArrayList<>(Workloads.ALL);
     all.addAll(List.of(RulesWorkload.UNSAID, CommandsWorkload.FACTORY));
