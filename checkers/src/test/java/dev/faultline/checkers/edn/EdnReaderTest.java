@@ -138,7 +138,7 @@ class EdnReaderTest {
     assertThatThrownBy(
             () -> {
               EdnReader reader = new EdnReader(new StringReader(edn));
-              var _ = reader.next();
+              var unused = reader.next();
               throw reader.mistakes().values().iterator().next();
             })
         .isInstanceOf(SyntaxException.class)

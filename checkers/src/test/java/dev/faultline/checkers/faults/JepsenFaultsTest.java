@@ -64,7 +64,7 @@ class JepsenFaultsTest {
   }
 
   private void nemesis(String f, String value, long nanos) {
-    int _ =
+    int unused =
         history.append(
             new Event(
                 nanos,

@@ -222,7 +222,7 @@ class HistoryReaderTest {
                 true,
                 false,
                 Map.of(),
-                (_, _, _) -> {
+                (unused, unused2, unused3) -> {
                   throw new IllegalArgumentException("a defect");
                 }))
         .isInstanceOf(IllegalArgumentException.class)

@@ -278,7 +278,7 @@ class LargeHistoryTest {
       }
       AtomicBoolean isOver = new AtomicBoolean();
       CheckProgress progress =
-          (_, _) -> {
+          (unused, unused2) -> {
             if (!isOver.getAndSet(true)) {
               throw new OutOfMemoryError("as if");
             }

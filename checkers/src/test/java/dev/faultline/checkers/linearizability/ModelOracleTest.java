@@ -94,8 +94,8 @@ class ModelOracleTest {
 
   private static int blocked(SearchResult result) {
     return switch (result) {
-      case SearchResult.Linearizable _ -> Operation.NEVER;
-      case SearchResult.Blocked(int blocked, long _, long _) -> blocked;
+      case SearchResult.Linearizable unused -> Operation.NEVER;
+      case SearchResult.Blocked(int blocked, long unused, long unused2) -> blocked;
       case SearchResult.GaveUp gaveUp -> throw new AssertionError(gaveUp);
     };
   }

@@ -171,7 +171,7 @@ class NondeterministicModelTest {
   }
 
   private static int blamed(SearchResult result) {
-    return result instanceof SearchResult.Blocked(int completion, long _, long _)
+    return result instanceof SearchResult.Blocked(int completion, long unused, long unused2)
         ? completion
         : Operation.NEVER;
   }

@@ -114,11 +114,11 @@ class ObjectAlgorithmTest {
   private static boolean holds(Sequence model, List<Operation> operations, boolean expected) {
     Operations encoded = Operations.of(model, operations);
     return switch (Linearization.withoutSearch(encoded)) {
-      case ObjectAlgorithm.Ordered _ -> {
+      case ObjectAlgorithm.Ordered unused -> {
         assertThat(expected).as(operations::toString).isTrue();
         yield true;
       }
-      case ObjectAlgorithm.Contradiction(List<Integer> witness, _) -> {
+      case ObjectAlgorithm.Contradiction(List<Integer> witness, var unused) -> {
         assertThat(expected).as(operations::toString).isFalse();
         List<Operation> part = witness.stream().sorted().map(operations::get).toList();
         assertThat(Search.run(Operations.of(model, part), limits()))
@@ -126,7 +126,7 @@ class ObjectAlgorithmTest {
             .isInstanceOf(SearchResult.Blocked.class);
         yield true;
       }
-      case ObjectAlgorithm.Undecided _ -> {
+      case ObjectAlgorithm.Undecided unused -> {
         List<Json> put =
             operations.stream()
                 .filter(operation -> operation.call().f().equals(model.put()))
@@ -195,7 +195,7 @@ class ObjectAlgorithmTest {
             .as(operations::toString)
             .isEqualTo(Permutations.anyFits(model, operations));
       }
-      if (conclusion instanceof ObjectAlgorithm.Contradiction(List<Integer> witness, _)
+      if (conclusion instanceof ObjectAlgorithm.Contradiction(List<Integer> witness, var unused)
           && !witness.isEmpty()) {
         List<Operation> part = witness.stream().sorted().map(operations::get).toList();
         assertThat(Permutations.anyFits(model, part))
@@ -225,7 +225,7 @@ class ObjectAlgorithmTest {
       Operations encoded = Operations.of(model, operations);
       if (Linearization.withoutSearch(encoded) instanceof ObjectAlgorithm.Contradiction
           && Linearization.decide(encoded, limits())
-              instanceof SearchResult.Blocked(int blocked, long _, long _)) {
+              instanceof SearchResult.Blocked(int blocked, long unused, long unused2)) {
         violations++;
         assertThat(Permutations.anyFits(model, knownAt(model, operations, blocked)))
             .as(() -> blocked + " in " + operations)

@@ -74,8 +74,8 @@ public final class OneKey {
   /** Returns whether {@code operations}, by invocation, are {@code ordered} or have no order. */
   public static String decided(Model<?> model, List<Operation> operations) {
     return switch (Linearization.decide(Operations.of(model, operations), Limits.NONE)) {
-      case SearchResult.Linearizable _ -> "ordered";
-      case SearchResult.Blocked _ -> "no order";
+      case SearchResult.Linearizable unused -> "ordered";
+      case SearchResult.Blocked unused -> "no order";
       case SearchResult.GaveUp gaveUp -> throw new AssertionError(gaveUp);
     };
   }
@@ -84,9 +84,9 @@ public final class OneKey {
   public static String conclusion(
       Function<Operations, Conclusion> algorithm, Model<?> model, List<Operation> operations) {
     return switch (algorithm.apply(Operations.of(model, operations))) {
-      case ObjectAlgorithm.Ordered _ -> "ordered";
-      case ObjectAlgorithm.Undecided _ -> "undecided";
-      case ObjectAlgorithm.Contradiction(List<Integer> witness, _) ->
+      case ObjectAlgorithm.Ordered unused -> "ordered";
+      case ObjectAlgorithm.Undecided unused -> "undecided";
+      case ObjectAlgorithm.Contradiction(List<Integer> witness, var unused) ->
           witness.stream().map(i -> operations.get(i).invocation()).sorted().toList().toString();
     };
   }

@@ -103,7 +103,7 @@ class OracleTest {
     for (int i = 0; i < 800; i++) {
       History history = randomHistory(random);
       SearchResult result = Search.run(Operations.of(model, operations(history)), NO_LIMITS);
-      if (result instanceof SearchResult.Blocked(int blocked, long _, long _)) {
+      if (result instanceof SearchResult.Blocked(int blocked, long unused, long unused2)) {
         assertThat(BruteForce.isLinearizable(prefix(history, blocked)))
             .as(() -> describe(history))
             .isTrue();

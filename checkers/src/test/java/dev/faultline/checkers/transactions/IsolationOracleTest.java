@@ -132,8 +132,8 @@ class IsolationOracleTest {
         .mapToObj(part -> tallies(workload, part))
         .toList()
         .forEach(some ->
-            some.forEach(
-                (model, tally) -> tallies.computeIfAbsent(model, _ -> new Tally()).add(tally)));
+            some.forEach((model, tally) ->
+                tallies.computeIfAbsent(model, unused -> new Tally()).add(tally)));
     reporter.publishEntry(workload.word() + " histories", String.valueOf(HISTORIES));
     tallies.forEach((model, tally) -> {
       reporter.publishEntry(workload.word() + " " + model.word(), tally.toString());
@@ -164,7 +164,7 @@ class IsolationOracleTest {
           compare(
               new Trial(database, workload, all, model, promise),
               () -> oracle.isPossible(promise.level(), promise.order()),
-              tallies.computeIfAbsent(model, _ -> new Tally()),
+              tallies.computeIfAbsent(model, unused -> new Tally()),
               workload + " " + isolation + " seed " + seed + " " + model.word()));
     }
     return tallies;
@@ -198,7 +198,7 @@ class IsolationOracleTest {
     private boolean tried(Level level, Order order) {
       return known.computeIfAbsent(
           new Promise(level, order),
-          _ -> new BruteForceIsolation(database, workload, all, level, order).isPossible());
+          unused -> new BruteForceIsolation(database, workload, all, level, order).isPossible());
     }
   }
 
@@ -358,7 +358,7 @@ class IsolationOracleTest {
       List<Txn> all = database.run(MAX_TRANSACTIONS);
       Set<ConsistencyModel> chosen =
           IntStream.range(0, 3)
-              .mapToObj(_ -> models.get(random.nextInt(models.size())))
+              .mapToObj(unused -> models.get(random.nextInt(models.size())))
               .collect(Collectors.toSet());
       boolean isRefuted =
           chosen.stream()

@@ -142,7 +142,7 @@ final class Txns {
             if (to >= count) { // Many missed the same writes.
               graph.visit(
                   to,
-                  (_, writer, kind) -> {
+                  (unused, writer, kind) -> {
                     if (writer != from) {
                       visitor.edge(from, writer, kind);
                     }

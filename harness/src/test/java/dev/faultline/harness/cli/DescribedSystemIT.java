@@ -149,9 +149,9 @@ class DescribedSystemIT {
 
   private static boolean engineAnswers() {
     try {
-      var _ = Engine.connect();
+      var unused = Engine.connect();
       return true;
-    } catch (EnvironmentException _) {
+    } catch (EnvironmentException unused) {
       return false;
     }
   }

@@ -33,7 +33,7 @@ class DocumentedSystemIT {
 
   @Test
   void testCommandsTakeThePlaceOfClients() throws Exception {
-    var _ = DocumentedProject.of("how-to/http.md", "web", project);
+    var unused = DocumentedProject.of("how-to/http.md", "web", project);
     DocumentedProject page = DocumentedProject.of("how-to/test-commands.md", "tests", project);
     assertThat(page.files())
         .containsExactly(

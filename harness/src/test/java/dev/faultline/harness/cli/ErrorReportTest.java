@@ -55,7 +55,7 @@ class ErrorReportTest {
             () ->
                 HistoryReader.scan(
                     history,
-                    (_, _, _) -> {
+                    (unused, unused2, unused3) -> {
                       throw new OutOfMemoryError();
                     }));
     assertThat(ErrorReport.text(tooLarge))

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script {@code ./faultline}, beside a build and a JDK that are made of scripts too. */
 class LauncherTest {
@@ -137,6 +139,40 @@ class LauncherTest {
         .contains("it: found no Java 99 or later (" + jdk + " is Java 17)")
         .contains("JAVA_HOME");
     assertThat(ended.code()).isEqualTo(4);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ubuntu, debian, 24.04, apt-get install openjdk-21-jdk-headless",
+    "debian, '', 13, apt-get install openjdk-21-jdk-headless",
+    "debian, '', 12, tar -xz -C ~/.jdks",
+    "rocky, rhel centos fedora, 9.4, dnf install java-21-openjdk-devel",
+    "amzn, fedora, 2023, dnf install java-21-amazon-corretto-devel",
+    "alpine, '', 3.22.0, apk add openjdk21-jdk"
+  })
+  void theInstallCommandSuitsTheDistribution(String id, String like, String version, String command)
+      throws Exception {
+    Path release =
+        Files.writeString(
+            directory.resolve("os-release"),
+            "ID=%s\nID_LIKE='%s'\nVERSION_ID=%s\n".formatted(id, like, version));
+    Path script =
+        Files.writeString(directory.resolve("advise"), ". \"$1\"; jdk_install_command 21 \"$2\"");
+    assertThat(start(script, Map.of(), installed + "/.mvn/jdk.sh", release.toString()).output())
+        .contains(command)
+        .hasLineCount(1);
+  }
+
+  @Test
+  void aCheckoutThatJava21BuiltIsRebuiltOnlyForJava25() throws Exception {
+    Files.writeString(installed.resolve("harness/target/dist/lib/faultline-linux-1.jar"), "");
+    script(installed.resolve("mvnw"), "#!/bin/sh\n");
+    assertThat(start(launcher, Map.of()).output()).contains("built in");
+
+    Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"21.0.13\"\n");
+    assertThat(start(launcher, Map.of(), "list").output())
+        .doesNotContain("built in")
+        .endsWith("<list>\n");
   }
 
   @Test

@@ -49,7 +49,7 @@ class ScenarioOptionsTest {
   private static List<String> again(@Nullable Path file, String... options) {
     CommandSpec command = CommandSpec.create().name("run");
     ScenarioOptions.addTo(command, List.of());
-    var _ = new CommandLine(command).parseArgs(options);
+    var unused = new CommandLine(command).parseArgs(options);
     return ScenarioOptions.again(
         ScenarioOptions.commandLine(command), file, Map.of(Scenario.SEED, "0x2a"));
   }

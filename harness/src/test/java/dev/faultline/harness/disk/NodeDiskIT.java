@@ -344,7 +344,7 @@ class NodeDiskIT {
             .start(() -> {
               try {
                 write("log", "first", 0, true);
-              } catch (IOException _) {
+              } catch (IOException unused) {
                 // Its content is looked at below.
               }
             });

@@ -149,7 +149,7 @@ class ComposedClusterIT {
     try {
       join(cluster.checkHealth(node));
       return true;
-    } catch (CompletionException _) {
+    } catch (CompletionException unused) {
       return false;
     }
   }

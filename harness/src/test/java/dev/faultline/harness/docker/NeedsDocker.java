@@ -46,12 +46,12 @@ public @interface NeedsDocker {
       }
       hasImages = true;
       try (var lock = FileChannel.open(Path.of("target", "images.lock"), CREATE, WRITE);
-          var _ = lock.lock()) {
-        Images images = new Images(new EngineImages(engine.client(), _ -> {}), _ -> {});
+          var unused = lock.lock()) {
+        Images images = new Images(new EngineImages(engine.client(), unused2 -> {}), unused3 -> {});
         images.ensure(Pod.IMAGE, Optional.of(Pod.RECIPE));
         images.ensure("faultline/etcd:latest", Optional.of("etcd"));
         images.ensure("faultline/raft-server:latest", Optional.of("raft"));
-      } catch (IOException | EnvironmentException _) {
+      } catch (IOException | EnvironmentException unused) {
         // A test that lacks an image tells what is wrong.
       }
     }

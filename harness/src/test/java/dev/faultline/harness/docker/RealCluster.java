@@ -118,7 +118,7 @@ final class RealCluster implements AutoCloseable {
   Optional<NodeStatus> status(String node) {
     try {
       return Optional.of(join(cluster.status(node)));
-    } catch (CompletionException _) {
+    } catch (CompletionException unused) {
       return Optional.empty();
     }
   }
@@ -187,7 +187,7 @@ final class RealCluster implements AutoCloseable {
     try {
       join(cluster.probe(link, 0));
       return true;
-    } catch (CompletionException _) {
+    } catch (CompletionException unused) {
       return false;
     }
   }
@@ -201,7 +201,7 @@ final class RealCluster implements AutoCloseable {
                 .toCompletableFuture()
                 .copy()
                 .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((roundTrip, _) -> roundTrip == null))
+                .handle((roundTrip, unused) -> roundTrip == null))
         .toList()
         .stream()
         .allMatch(CompletableFuture::join);

@@ -238,7 +238,7 @@ class EvidenceTest {
     cluster.pretending.add("shape");
     Link link = new Link("n2", "n1");
     cluster.links = Map.of(link, LinkState.slow(Duration.ofMillis(900), Duration.ZERO));
-    var _ = effects(begin(at("s", 1, 5, slow(2000))));
+    var unused = effects(begin(at("s", 1, 5, slow(2000))));
     assertThat(cluster.mostOpenProbes).isEqualTo(1);
   }
 

@@ -57,9 +57,9 @@ final class PlanTrace implements FaultLog {
             .plan();
     plan.steps().forEach(step -> tell("planned " + step));
     PlanRunner runner = new PlanRunner(loop, cluster, plan, this);
-    var _ = runner.begin();
+    var unused = runner.begin();
     loop.runFor(Duration.ofSeconds(100));
-    var _ = runner.healAll();
+    var unused2 = runner.healAll();
     loop.runFor(Duration.ofSeconds(100));
     lines.addAll(cluster.acts);
   }

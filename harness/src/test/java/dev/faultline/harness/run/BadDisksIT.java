@@ -65,7 +65,7 @@ class BadDisksIT {
                     FaultSettings.FAULTS,
                     "disk")));
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of());
-        StandingCluster cluster = StandingCluster.start(preparation.request(), _ -> {});
+        StandingCluster cluster = StandingCluster.start(preparation.request(), unused -> {});
         var clients = preparation.request().system().clients(cluster.addresses(), PATIENCE)) {
       long written = 0;
       for (String fault : List.of("slow", "full", "error", "lost-writes")) {

@@ -57,7 +57,7 @@ class ClusterPhaseTest {
   private VirtualEnvironment run(RunRequest request) {
     Seed seed = request.scenario().seed();
     VirtualEnvironment environment =
-        new VirtualEnvironment((scheduler, _) -> {
+        new VirtualEnvironment((scheduler, unused) -> {
           clusters.add(new MemoryCluster(scheduler, seed.fork("cluster").random()));
           return clusters.getLast();
         });

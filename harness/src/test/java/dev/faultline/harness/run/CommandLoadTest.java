@@ -71,8 +71,8 @@ class CommandLoadTest {
             List.of(new Commands(first, anytime)),
             scheduler,
             new Seed(1).random(),
-            _ -> {},
-            _ -> {},
+            unused -> {},
+            unused -> {},
             abort::complete);
     var unused =
         abort.thenAccept(why -> {

@@ -70,7 +70,7 @@ class RunLifecycleTest {
                   new Fault(KILL, Target.ONE, List.of("n2")))));
 
   private final VirtualEnvironment environment =
-      new VirtualEnvironment((_, _) -> {
+      new VirtualEnvironment((unused, unused2) -> {
         throw new AssertionError("its cluster is up");
       });
   private final VirtualScheduler scheduler = environment.scheduler;
@@ -529,7 +529,7 @@ class RunLifecycleTest {
 
     private boolean rejectsProbes;
     private boolean dependsOnNode;
-    private Predicate<String> isDown = _ -> false;
+    private Predicate<String> isDown = unused -> false;
     private Optional<String> redirectsTo = Optional.empty();
 
     @Override

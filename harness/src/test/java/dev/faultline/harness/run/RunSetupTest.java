@@ -143,7 +143,7 @@ class RunSetupTest {
       for (String rest = text; ; rest = "") {
         Files.writeString(pipe, rest, StandardOpenOption.WRITE);
       }
-    } catch (IOException _) {
+    } catch (IOException unused) {
       // The test is over, and its directory gone.
     }
   }

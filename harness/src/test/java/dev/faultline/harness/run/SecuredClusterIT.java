@@ -42,7 +42,7 @@ class SecuredClusterIT {
     try (RunSetup preparation = RunSetup.of(scenario, runs, List.of())) {
       RunRequest request = preparation.request();
       Path keys;
-      try (StandingCluster cluster = StandingCluster.start(request, _ -> {});
+      try (StandingCluster cluster = StandingCluster.start(request, unused -> {});
           var known = request.system().clients(cluster.addresses(), PATIENCE);
           var stranger = new JetcdClientFactory(cluster.addresses(), Duration.ofSeconds(2), null)) {
         keys = RunFiles.certificates(cluster.directory());

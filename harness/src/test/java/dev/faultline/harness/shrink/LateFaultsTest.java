@@ -44,7 +44,8 @@ class LateFaultsTest {
     var trials = new Trials(matcher, true, Path.of(""), expired);
 
     Reproduction smallest =
-        new ShrinkSearch(first, trials, new ShrinkSearch.Attempts(1, 1), expired, _ -> {}).search();
+        new ShrinkSearch(first, trials, new ShrinkSearch.Attempts(1, 1), expired, unused -> {})
+            .search();
 
     assertThat(smallest.candidate().plan().steps()).map(FaultStep::id).containsExactly("early");
     assertThat(smallest.violation().nanos()).isEqualTo(first.violation().nanos());

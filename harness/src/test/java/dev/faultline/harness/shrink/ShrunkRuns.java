@@ -40,7 +40,7 @@ final class ShrunkRuns {
 
   /** Hunts with options as a scenario has them until something is found, and makes it small. */
   static Small hunt(Map<String, String> options, Duration time) throws Exception {
-    return hunt(options, time, _ -> true);
+    return hunt(options, time, unused -> true);
   }
 
   /** Does that with the first finding in a world that is {@code wanted}. */
@@ -86,7 +86,7 @@ final class ShrunkRuns {
     return new Small(
         matcher.original().kind(),
         new ShrinkSearch(
-                first, new Trials(matcher, true, Path.of(""), limit), attempts, limit, _ -> {})
+                first, new Trials(matcher, true, Path.of(""), limit), attempts, limit, unused -> {})
             .search());
   }
 

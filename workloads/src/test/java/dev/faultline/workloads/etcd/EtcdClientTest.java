@@ -206,7 +206,7 @@ class EtcdClientTest {
             "peek",
             "k7",
             Json.NULL,
-            _ -> CompletableFuture.completedFuture(EtcdTransport.done(Json.NULL, revision)));
+            unused -> CompletableFuture.completedFuture(EtcdTransport.done(Json.NULL, revision)));
     assertThat(hasInversion(WRITE, custom, READ)).isFalse();
   }
 

@@ -64,7 +64,7 @@ public final class StoreInMemory implements EtcdTransport {
                 yield put(put);
               }
               case TxnRequest txn -> txn(txn);
-              case CompactionRequest _ ->
+              case CompactionRequest unused ->
                   CompactionResponse.newBuilder().setHeader(header()).build();
               default -> throw new IllegalArgumentException("no such call: " + request);
             });

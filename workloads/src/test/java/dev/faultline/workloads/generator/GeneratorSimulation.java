@@ -109,12 +109,13 @@ public final class GeneratorSimulation {
           current = invoke(rest, invocation);
           continue;
         }
-        case Step.Emit(Invocation invocation, Generator _) -> wakeNanos = invocation.timeNanos();
+        case Step.Emit(Invocation invocation, Generator unused) ->
+            wakeNanos = invocation.timeNanos();
         case Step.Pending(Generator rest, long untilNanos) -> {
           current = rest;
           wakeNanos = untilNanos;
         }
-        case Step.Done _ -> {
+        case Step.Done unused -> {
           return performed;
         }
       }

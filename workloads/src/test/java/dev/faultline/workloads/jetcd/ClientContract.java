@@ -271,7 +271,7 @@ abstract class ClientContract {
                     visitor.setSoLinger(true, 0);
                   }
                 }
-              } catch (IOException _) {
+              } catch (IOException unused) {
                 // The test is over.
               }
             });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.InetAddresses;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.workloads.client.Client;
 import dev.faultline.workloads.client.ClientFactory;
@@ -110,7 +111,7 @@ class JetcdClientTest extends ClientContract {
   @Test
   void anIpv6AddressIsUnderstood() {
     // Port 1 is nobody's; where there is no IPv6, the connection fails in another way.
-    InetAddress loopback = InetAddress.ofLiteral("::1");
+    InetAddress loopback = InetAddresses.forString("::1");
 
     OperationError error = failed(invoke(client(new InetSocketAddress(loopback, 1), LONG), WRITE));
 

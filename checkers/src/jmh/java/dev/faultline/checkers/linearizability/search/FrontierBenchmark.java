@@ -56,7 +56,7 @@ public class FrontierBenchmark {
     }
     full = new Frontier(layout);
     for (long[] configuration : configurations) {
-      boolean _ = full.add(configuration);
+      boolean unused = full.add(configuration);
     }
   }
 

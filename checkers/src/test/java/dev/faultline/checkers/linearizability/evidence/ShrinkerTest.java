@@ -209,7 +209,8 @@ class ShrinkerTest {
     for (int i = 0; i < 400; i++) {
       List<Operation> operations =
           Vocabulary.of(name).history(model, random, 4 + random.nextInt(12), 5, 0.15, 0.1);
-      if (decide(model, operations) instanceof SearchResult.Blocked(int event, long _, long _)) {
+      if (decide(model, operations)
+          instanceof SearchResult.Blocked(int event, long unused, long unused2)) {
         Operation blocked = completedBy(event, operations);
         List<Operation> kept = shrink(model, operations, event, Limits.NONE).kept();
         assertThat(kept).contains(blocked);

@@ -47,7 +47,7 @@ class ChangeOrderTest {
 
     @Test
     void isUndecidedForAPlainRegister() {
-      ChangeOrder order = new ChangeOrder(_ -> null);
+      ChangeOrder order = new ChangeOrder(unused -> null);
       Operations plain = Operations.of(OneKey.model("register"), List.of());
       assertThat(order.decide(plain)).isInstanceOf(ObjectAlgorithm.Undecided.class);
     }

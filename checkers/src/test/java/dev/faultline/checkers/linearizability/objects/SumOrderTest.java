@@ -61,11 +61,11 @@ class SumOrderTest {
         assertThat(operations.isOrder(order.get(), Limits.NONE)).as(all::toString).isTrue();
         yield 1;
       }
-      case Contradiction _ -> {
+      case Contradiction unused -> {
         assertThat(Permutations.anyFits(COUNTER, all)).as(all::toString).isFalse();
         yield -1;
       }
-      case ObjectAlgorithm.Undecided _ -> 0;
+      case ObjectAlgorithm.Undecided unused -> 0;
     };
   }
 

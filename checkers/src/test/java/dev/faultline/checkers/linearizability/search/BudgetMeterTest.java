@@ -68,7 +68,7 @@ class BudgetMeterTest {
     meter.watch(() -> growing);
     try {
       meter.tick();
-    } catch (BudgetSpentException _) {
+    } catch (BudgetSpentException unused) {
       return false;
     }
     return !meter.outOfMemory();

@@ -148,7 +148,7 @@ class LinearizationTest {
   }
 
   private int blocked(String model) {
-    return decide(model) instanceof SearchResult.Blocked(int blocked, long _, long _)
+    return decide(model) instanceof SearchResult.Blocked(int blocked, long unused, long unused2)
         ? blocked
         : -1;
   }

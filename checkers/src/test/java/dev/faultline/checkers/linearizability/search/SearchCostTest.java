@@ -88,9 +88,9 @@ class SearchCostTest {
   private static String describe(SearchResult result, long before) {
     String answer =
         switch (result) {
-          case SearchResult.Linearizable _ -> "linearizable";
-          case SearchResult.Blocked(int event, long _, long _) -> "blocked at " + event;
-          case SearchResult.GaveUp(boolean memory, int passed, long _, long _) ->
+          case SearchResult.Linearizable unused -> "linearizable";
+          case SearchResult.Blocked(int event, long unused, long unused2) -> "blocked at " + event;
+          case SearchResult.GaveUp(boolean memory, int passed, long unused, long unused2) ->
               "out of " + (memory ? "memory" : "time") + " after " + passed;
         };
     return answer + ", " + result.states() + " states, " + (result.peakBytes() - before) + " bytes";

@@ -93,7 +93,7 @@ class WrongGuessTest {
       } else if (processes.containsKey(operation)) {
         int process = processes.get(operation);
         busy.remove(process);
-        Script _ =
+        Script unused =
             call.answer() == Call.Answer.REFUSED
                 ? script.fail(process, "compare-failed")
                 : call.result() instanceof Json.Null && !call.f().equals("read")

@@ -55,9 +55,11 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
         case Input.Propose(long sequence, byte[] command) -> proposals().propose(sequence, command);
         case Input.Read(long token) -> reads().read(token);
         case Input.Persisted(long lastIndex) -> durable = lastIndex;
-        case Input.Compact _, Input.SnapshotReceived _ ->
+        case Input.Compact unused ->
             throw new IllegalStateException("this protocol makes no snapshots");
-        case Input.MakeWay _ -> {}
+        case Input.SnapshotReceived unused ->
+            throw new IllegalStateException("this protocol makes no snapshots");
+        case Input.MakeWay unused -> {}
       }
     }
     proposals().route(this);
@@ -115,7 +117,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
   private void apply() {
     while (applied < decided()) {
       Entry entry = log.get((int) applied++);
-      if (entry.payload() instanceof Payload.Command(ProposalId id, _)) {
+      if (entry.payload() instanceof Payload.Command(ProposalId id, var unused)) {
         emit(new Effect.Apply(entry, sessions.isDuplicate(id)));
         proposals().applied(id);
       }

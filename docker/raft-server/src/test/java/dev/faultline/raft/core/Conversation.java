@@ -225,9 +225,12 @@ final class Conversation {
           }
           tellApplied(entry);
         }
-        case Effect.ProposalDropped(var _, boolean definite) ->
+        case Effect.ProposalDropped(var unused, boolean definite) ->
             lines.add(id + " gives a proposal up" + (definite ? "" : "; it may take effect yet"));
-        case Effect.RoleChanged _, Effect.Appended _, Effect.ReadReady _, Effect.ReadDropped _ -> {}
+        case Effect.RoleChanged unused -> {}
+        case Effect.Appended unused -> {}
+        case Effect.ReadReady unused -> {}
+        case Effect.ReadDropped unused -> {}
       }
     }
 

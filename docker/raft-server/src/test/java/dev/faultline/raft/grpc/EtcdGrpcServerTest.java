@@ -85,7 +85,7 @@ class EtcdGrpcServerTest {
   void stop() {
     channels.forEach(ManagedChannel::shutdownNow);
     server.close();
-    var _ = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    var unused = threads.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   @Test

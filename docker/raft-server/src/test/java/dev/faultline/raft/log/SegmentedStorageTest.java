@@ -143,7 +143,9 @@ class SegmentedStorageTest {
   void syncsOnceForABatch() throws IOException {
     var syncs = new AtomicLong();
     LogStorage.Opened opened =
-        open(DiskDirectory.open(directory()).timed(_ -> syncs.incrementAndGet()), NodePolicy.SOUND);
+        open(
+            DiskDirectory.open(directory()).timed(unused -> syncs.incrementAndGet()),
+            NodePolicy.SOUND);
     try (LogStorage storage = opened.storage()) {
       long before = syncs.get();
       storage.write(List.of(persist(null, entry(1, 1, "a")), persist(null, entry(2, 1, "b"))));
@@ -415,7 +417,7 @@ class SegmentedStorageTest {
                 + entry.term()
                 + " "
                 + switch (entry.payload()) {
-                  case Payload.NoOp _ -> "no-op";
+                  case Payload.NoOp unused -> "no-op";
                   case Payload.Command command ->
                       new String(command.command(), StandardCharsets.UTF_8);
                 })

@@ -65,8 +65,8 @@ class DiskWriterTest {
         policy,
         Runnable::run,
         persisted::add,
-        _ -> {},
-        (message, _) -> fatalErrors.add(message));
+        unused -> {},
+        (message, unused) -> fatalErrors.add(message));
   }
 
   private void awaitProceed() {

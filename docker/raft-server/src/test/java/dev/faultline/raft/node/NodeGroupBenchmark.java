@@ -71,10 +71,10 @@ final class NodeGroupBenchmark {
     while (System.nanoTime() - startNanos < duration.toNanos()) {
       permits.acquire();
       long sentNanos = System.nanoTime();
-      var _ =
+      var unused =
           request
               .send()
-              .whenComplete((_, error) -> {
+              .whenComplete((unused2, error) -> {
                 if (error != null) {
                   throw new CompletionException(error);
                 }

@@ -20,7 +20,7 @@ record Etcdctl(List<String> flags) {
     boolean found;
     try {
       found = new ProcessBuilder("etcdctl", "version").start().waitFor() == 0;
-    } catch (IOException _) {
+    } catch (IOException unused) {
       found = false;
     }
     assumeTrue(found, "no etcdctl on the path (Debian: apt-get install etcd-client)");

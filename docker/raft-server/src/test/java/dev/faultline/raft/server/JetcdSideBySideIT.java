@@ -130,7 +130,7 @@ class JetcdSideBySideIT {
       client.getKVClient().put(text("a"), text("1")).get();
       WatchOption everything =
           WatchOption.builder().withRevision(2).withPrevKV(true).isPrefix(true).build();
-      try (var _ =
+      try (var unused =
           client
               .getWatchClient()
               .watch(
@@ -153,13 +153,13 @@ class JetcdSideBySideIT {
       }
       client.getKVClient().compact(4).get();
       CompletableFuture<String> refused = new CompletableFuture<>();
-      try (var _ =
+      try (var unused =
           client
               .getWatchClient()
               .watch(
                   text("a"),
                   WatchOption.builder().withRevision(2).build(),
-                  _ -> {},
+                  unused2 -> {},
                   failure -> refused.complete(failure.toString()))) {
         seen.add(refused.get());
       }

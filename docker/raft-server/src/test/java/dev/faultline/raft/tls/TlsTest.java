@@ -3,6 +3,7 @@ package dev.faultline.raft.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.net.InetAddresses;
 import dev.faultline.raft.tls.Tls.TlsSettings;
 import dev.faultline.raft.tls.TlsFile.TlsFileException;
 import java.io.IOException;
@@ -56,7 +57,7 @@ class TlsTest {
 
   @Test
   void signsWhatTheJdkAccepts() throws Exception {
-    Identity node = authority.issue("n1", List.of(InetAddress.ofLiteral("10.1.2.3")));
+    Identity node = authority.issue("n1", List.of(InetAddresses.forString("10.1.2.3")));
     node.chain().getFirst().verify(authority.certificate().getPublicKey());
     assertThat(node.chain().getFirst().getSubjectAlternativeNames())
         .containsExactly(List.of(7, "10.1.2.3"));

@@ -52,7 +52,8 @@ class FrameCodecTest {
 
   @Test
   void drawsEveryKindOfMessage() {
-    Stream<Class<?>> kinds = IntStream.range(0, ROUNDS).mapToObj(_ -> randomMessage().getClass());
+    Stream<Class<?>> kinds =
+        IntStream.range(0, ROUNDS).mapToObj(unused -> randomMessage().getClass());
 
     assertThat(kinds.distinct())
         .hasSameElementsAs(
@@ -211,7 +212,7 @@ class FrameCodecTest {
 
   private List<Entry> entries() {
     return IntStream.range(0, random.nextInt(5))
-        .mapToObj(_ ->
+        .mapToObj(unused ->
             new Entry(
                 random.nextLong(),
                 random.nextLong(),

@@ -53,7 +53,7 @@ class ComposeOracleIT {
           compose = command;
           return;
         }
-      } catch (IOException _) {
+      } catch (IOException unused) {
         // Try the other form.
       }
     }

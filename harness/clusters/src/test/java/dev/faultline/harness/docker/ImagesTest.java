@@ -94,10 +94,10 @@ class ImagesTest {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {DockerClient.class},
-                (_, method, arguments) -> {
+                (unused, method, arguments) -> {
                   throw new IllegalStateException(method.getName() + "(" + arguments[0] + ")");
                 });
-    assertThatThrownBy(() -> new EngineImages(engine, _ -> {}).pull(written))
+    assertThatThrownBy(() -> new EngineImages(engine, unused -> {}).pull(written))
         .hasMessageContaining("pullImageCmd(" + pulled + ")");
   }
 

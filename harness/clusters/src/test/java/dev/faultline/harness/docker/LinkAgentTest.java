@@ -117,7 +117,7 @@ class LinkAgentTest {
             if (line != null) {
               connection.getOutputStream().write((line + "\n").getBytes(StandardCharsets.US_ASCII));
             }
-          } catch (IOException _) {
+          } catch (IOException unused) {
             // The test is over.
           }
         });

@@ -2,6 +2,7 @@ package dev.faultline.harness.docker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.net.InetAddresses;
 import dev.faultline.harness.compose.Subnet;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -19,7 +20,7 @@ class PodTest {
   @Test
   void anyOtherIsReachedAtTheContainersOwnAddress() {
     assertThat(pod(Map.of()).seenFromHere(2379))
-        .isEqualTo(new InetSocketAddress(InetAddress.ofLiteral("10.200.1.11"), 2379));
+        .isEqualTo(new InetSocketAddress(InetAddresses.forString("10.200.1.11"), 2379));
   }
 
   private static Pod pod(Map<Integer, Integer> published) {

@@ -74,9 +74,9 @@ class OrphanSweeperTest {
   static final class LockHolder {
     public static void main(String[] args) throws IOException {
       try (FileChannel file = FileChannel.open(Path.of(args[0]), StandardOpenOption.WRITE)) {
-        var _ = file.lock();
+        var unused = file.lock();
         System.out.println("locked");
-        var _ = System.in.read();
+        var unused2 = System.in.read();
       }
     }
   }

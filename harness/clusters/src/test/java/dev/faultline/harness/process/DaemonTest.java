@@ -80,7 +80,7 @@ class DaemonTest {
             name,
             port,
             start,
-            _ -> start,
+            unused -> start,
             NodeDisk.ofTheMachine(directory.resolve("data")),
             directory.resolve(name + ".log"),
             ledger,

@@ -3,6 +3,7 @@ package dev.faultline.harness.proxy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.net.InetAddresses;
 import dev.faultline.harness.cluster.ClusterLinks;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.EtcdSystem;
@@ -91,7 +92,7 @@ class ProxiedLinksTest {
         ProxiedLinks.create(new EtcdSystem(), peers, Map.of(), "127.0.0.1", 7)) {
       assertThat(links.dialledBy("n1")).isEqualTo(links.dialledBy("n2")).hasSize(2);
       for (InetSocketAddress address : links.dialledBy("n1").values()) {
-        InetAddress literal = InetAddress.ofLiteral(address.getHostString());
+        InetAddress literal = InetAddresses.forString(address.getHostString());
         assertThat(literal.isLoopbackAddress())
             .as("%s, for which Go uses no proxy", literal)
             .isFalse();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.net.InetAddresses;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SocksFrontTest {
 
   /** Without a name: the JDK's SOCKS client would look up the name of its proxy. */
-  private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
+  private static final InetAddress LOOPBACK = InetAddresses.forString("127.0.0.1");
 
   private static final int PATIENCE_MILLIS = 10_000;
 

@@ -79,7 +79,7 @@ class ToxiproxyServerTest {
       assertThatThrownBy(
               () -> {
                 try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                  var _ = client.getInputStream().read();
+                  var unused = client.getInputStream().read();
                 }
               })
           .isInstanceOf(SocketException.class)

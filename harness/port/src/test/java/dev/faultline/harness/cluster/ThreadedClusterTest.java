@@ -105,9 +105,9 @@ class ThreadedClusterTest {
   /** Another fault may have stopped it, and without it the others may never agree. */
   @Test
   void aNodeWhoseRemovalIsUndecidedGoesOnWhenItIsWantedAgain() {
-    var _ = cluster.leave("n1");
+    var unused = cluster.leave("n1");
     assertThat(removalIsAskedFor).succeedsWithin(SOON);
-    var _ = cluster.join("n1");
+    var unused2 = cluster.join("n1");
     assertThat(cluster.start("n1")).succeedsWithin(SOON);
     assertThat(done).containsExactly("join n1", "resume n1", "start n1");
   }

@@ -84,14 +84,14 @@ class ComposerTest {
             .thenCompose(composer ->
                 composer
                     .prepare(Duration.ofSeconds(5).toNanos())
-                    .thenCompose(_ -> {
+                    .thenCompose(unused -> {
                       composer.drive();
                       CompletableFuture<String> over = new CompletableFuture<>();
                       scheduler.after(Duration.ofSeconds(10).toNanos(), () -> over.complete(""));
                       return over;
                     })
-                    .thenCompose(_ -> composer.end(Duration.ofSeconds(5).toNanos()))
-                    .thenCompose(_ -> composer.conclude()));
+                    .thenCompose(unused -> composer.end(Duration.ofSeconds(5).toNanos()))
+                    .thenCompose(unused -> composer.conclude()));
     scheduler.runFor(Duration.ofMinutes(1));
     assertThat(run.toCompletableFuture()).isCompleted();
     return List.copyOf(told);

@@ -55,11 +55,12 @@ class SystemDriverTest {
   void aDriverThatKnowsAddressesOnlyIsGivenThem() {
     List<Map<String, InetSocketAddress>> given = new ArrayList<>();
     SystemDriver driver =
-        (endpoints, _) -> {
+        (endpoints, unused) -> {
           given.add(endpoints);
           return new Calls(Map.of());
         };
-    var _ = driver.clientsOf(Map.of("n1", new ClientEndpoint.Address(Nodes.at(4001))), TIMEOUT);
+    var unused =
+        driver.clientsOf(Map.of("n1", new ClientEndpoint.Address(Nodes.at(4001))), TIMEOUT);
     assertThat(given).containsExactly(Map.of("n1", Nodes.at(4001)));
 
     assertThatThrownBy(

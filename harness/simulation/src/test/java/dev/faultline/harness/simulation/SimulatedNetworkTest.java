@@ -63,7 +63,7 @@ class SimulatedNetworkTest {
         new SimulatedNetwork(new VirtualScheduler(), new SplittableRandom(1), LATE);
     long[] ways =
         LongStream.range(0, 10_000)
-            .map(_ -> network.pieceNanos(new Link("n1", "n2"), 100).orElseThrow())
+            .map(unused -> network.pieceNanos(new Link("n1", "n2"), 100).orElseThrow())
             .toArray();
 
     long heldUp = LongStream.of(ways).filter(way -> way > LATE.hopNanos()).count();
@@ -81,7 +81,7 @@ class SimulatedNetworkTest {
     Link lossy = new Link("n1", "n2");
     network.shape(Map.of(lossy, LinkState.lossy(0.3, Duration.ofMillis(200), Duration.ZERO)));
 
-    assertThat(IntStream.range(0, 10_000).filter(_ -> network.loses(lossy)).count())
+    assertThat(IntStream.range(0, 10_000).filter(unused -> network.loses(lossy)).count())
         .isBetween(2_500L, 3_500L);
     assertThat(network.loses(new Link("n2", "n1"))).isFalse();
   }

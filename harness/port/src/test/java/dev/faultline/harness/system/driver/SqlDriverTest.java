@@ -373,7 +373,7 @@ class SqlDriverTest {
         Proxy.newProxyInstance(
             type.getClassLoader(),
             new Class<?>[] {type},
-            (_, method, arguments) -> answers.to(method.getName(), arguments)));
+            (unused, method, arguments) -> answers.to(method.getName(), arguments)));
   }
 
   private static Outcome writeThrough(Driver driver) {

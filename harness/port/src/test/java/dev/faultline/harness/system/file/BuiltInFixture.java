@@ -36,7 +36,8 @@ final class BuiltInFixture {
     try (ClientFactory clients = system.clients(Map.of("n1", node), Duration.ofSeconds(30))) {
       return clients
           .open("n1")
-          .thenCompose(client -> client.invoke(operation).whenComplete((_, _) -> client.close()))
+          .thenCompose(
+              client -> client.invoke(operation).whenComplete((unused, unused2) -> client.close()))
           .toCompletableFuture()
           .join();
     }

@@ -25,7 +25,7 @@ final class SharedMachines {
         Proxy.newProxyInstance(
             SimulatedMachine.class.getClassLoader(),
             new Class<?>[] {SimulatedMachine.class},
-            (_, method, arguments) ->
+            (unused, method, arguments) ->
                 switch (method.getName()) {
                   case "node" -> name;
                   case "report", "reached" -> name; // No test listens.
@@ -40,7 +40,7 @@ final class SharedMachines {
                   case "shared" ->
                       shared.computeIfAbsent(
                           (Class<?>) arguments[0],
-                          _ -> Objects.requireNonNull(((Supplier<?>) arguments[1]).get()));
+                          unused2 -> Objects.requireNonNull(((Supplier<?>) arguments[1]).get()));
                   default -> throw new UnsupportedOperationException(method.getName());
                 });
   }
