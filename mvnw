@@ -29,9 +29,9 @@
 #   MVNW_VERBOSE - true: enable verbose log; debug: trace the mvnw script; others: silence the output
 # ----------------------------------------------------------------------------
 
-# Faultline: the build needs a JDK 25, whatever `java` is first on the path. That of 21 makes classes of our patterns that no JVM loads.
+# Faultline: use a suitable JDK, whichever `java` is first on the PATH.
 . "$(dirname "$0")/.mvn/jdk.sh"
-jdk_find mvnw 25 || exit 4
+jdk_find mvnw 21 || exit 4
 MAVEN_OPTS="$(jdk_flags) ${MAVEN_OPTS:-}"
 export MAVEN_OPTS
 

@@ -11,7 +11,7 @@
   <packaging>pom</packaging>
 
   <name>Faultline</name>
-  <description>Breaks replicated systems on purpose and proves from the record whether they kept their promises.</description>
+  <description>Fault injection and deterministic simulation testing for distributed systems.</description>
   <url>https://faultline.dev</url>
   <inceptionYear>2026</inceptionYear>
   <licenses>
@@ -53,9 +53,8 @@
 
   <properties>
     <skipTests>false</skipTests>
-    <!-- Main code must run on Java 21; tests may use the features of the build's JDK. -->
+    <required.jdk>[21,25),[25.0.3,)</required.jdk>
     <maven.compiler.release>21</maven.compiler.release>
-    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-23T00:00:00Z</project.build.outputTimestamp>
 
@@ -100,10 +99,10 @@
     <!-- Test classes share nothing. Most use one processor, or wait for clusters: two run side by side. -->
     <forkCount>2</forkCount>
 
-    <!-- The flags of every Faultline JVM. The launcher and the node command repeat them. -->
-    <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
+    <!-- The flags of every Faultline JVM. The launcher and the node command repeat them. Java 21 ignores the last. -->
+    <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
     <!-- Most tests end before C2 compilation pays off; disabling it halves their CPU time. Huge pages save more. -->
-    <test.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.flags>
+    <test.flags>-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.flags>
     <!-- The nightly profile sets this to the JaCoCo agent. -->
     <coverage.agent/>
   </properties>
@@ -348,6 +347,8 @@
               <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
             </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <printSummary>false</printSummary>
           </configuration>
         </plugin>
         <plugin>
@@ -364,6 +365,8 @@
               <TESTCONTAINERS_HOST_OVERRIDE>localhost</TESTCONTAINERS_HOST_OVERRIDE>
             </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <printSummary>false</printSummary>
           </configuration>
           <executions>
             <execution>
@@ -428,6 +431,19 @@
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
+          <configuration>
+            <java>
+              <includes>
+                <include>src/main/java/**/*.java</include>
+                <include>src/test/java/**/*.java</include>
+                <include>src/jmh/java/**/*.java</include>
+              </includes>
+              <googleJavaFormat>
+                <version>${google-java-format.version}</version>
+              </googleJavaFormat>
+              <removeUnusedImports/>
+            </java>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
@@ -456,7 +472,7 @@
   </build>
 
   <profiles>
-    <!-- Formatting and static analysis. The launcher skips them, and their plugins, with -Dquick. -->
+    <!-- Compiler warnings, tool versions and source jars. The launcher skips them, and their plugins, with -Dquick. -->
     <profile>
       <id>checks</id>
       <activation>
@@ -464,9 +480,6 @@
           <name>!quick</name>
         </property>
       </activation>
-      <modules>
-        <module>harness/lint</module>
-      </modules>
       <build>
         <plugins>
           <plugin>
@@ -505,8 +518,8 @@
                 <configuration>
                   <rules>
                     <requireJavaVersion>
-                      <version>[25.0.3,)</version>
-                      <message>Faultline is built with JDK 25.0.3 or later; ./mvnw finds one by itself.</message>
+                      <version>${required.jdk}</version>
+                      <message>Faultline needs JDK 21 or later, except 25.0.0 to 25.0.2. -Dnightly and -Prelease need 25.0.3 or later.</message>
                     </requireJavaVersion>
                     <requireMavenVersion>
                       <version>[3.9,)</version>
@@ -517,22 +530,26 @@
               </execution>
             </executions>
           </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Error Prone, NullAway, formatting and declared dependencies. Part of the full build; .ci/lint uses it too. -->
+    <profile>
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>nightly</name>
+        </property>
+      </activation>
+      <modules>
+        <module>harness/lint</module>
+      </modules>
+      <build>
+        <plugins>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
-            <configuration>
-              <java>
-                <includes>
-                  <include>src/main/java/**/*.java</include>
-                  <include>src/test/java/**/*.java</include>
-                  <include>src/jmh/java/**/*.java</include>
-                </includes>
-                <googleJavaFormat>
-                  <version>${google-java-format.version}</version>
-                </googleJavaFormat>
-                <removeUnusedImports/>
-              </java>
-            </configuration>
             <executions>
               <execution>
                 <id>format</id>
@@ -543,11 +560,31 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-dependency-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>declared</id>
+                <goals>
+                  <goal>analyze-only</goal>
+                </goals>
+                <configuration>
+                  <failOnWarning>true</failOnWarning>
+                  <!-- Bytecode does not show uses through ServiceLoader or of constants, so only missing entries fail. -->
+                  <ignoredUnusedDeclaredDependencies>*</ignoredUnusedDeclaredDependencies>
+                  <ignoreAllNonTestScoped>true</ignoreAllNonTestScoped>
+                  <!-- These are declared through their aggregators, junit-jupiter and archunit-junit5. -->
+                  <ignoredUsedUndeclaredDependencies>org.junit.jupiter,com.tngtech.archunit</ignoredUsedUndeclaredDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
 
-    <!-- Adds the tests tagged "nightly", line coverage (see .ci/coverage), and Error Prone on test code (harness/lint). -->
+    <!-- The full build: adds the tests tagged "nightly", and line coverage (see .ci/coverage). -->
     <profile>
       <id>nightly</id>
       <activation>
@@ -557,6 +594,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <required.jdk>[25.0.3,)</required.jdk>
       </properties>
       <build>
         <plugins>
@@ -636,6 +674,9 @@
     <!-- Adds Javadoc jars, and the archive that runs without a checkout (harness/pom.xml). -->
     <profile>
       <id>release</id>
+      <properties>
+        <required.jdk>[25.0.3,)</required.jdk>
+      </properties>
       <build>
         <plugins>
           <plugin>

@@ -38,6 +38,26 @@ jdk_consider() {
   esac
 }
 
+# jdk_install_command MIN [OS_RELEASE]: prints the command that installs a JDK of version MIN (21 or 25) on this system.
+jdk_install_command() (
+  ID='' ID_LIKE='' VERSION_ID=''
+  [ ! -r "${2:-/etc/os-release}" ] || . "${2:-/etc/os-release}"
+  case " $ID:$VERSION_ID $ID $ID_LIKE $(uname -s) " in
+    *" debian:1"[0-2]" "*) ;; # These releases package only Java 17 or older.
+    *" debian "* | *" ubuntu "*) echo "sudo apt-get install openjdk-$1-jdk-headless" && exit ;;
+    *" amzn "*) echo "sudo dnf install java-$1-amazon-corretto-devel" && exit ;;
+    " fedora:"*) echo "sudo dnf install java-25-openjdk-devel" && exit ;;
+    *" rhel "* | *" fedora "*) echo "sudo dnf install java-$1-openjdk-devel" && exit ;;
+    *" suse "*) echo "sudo zypper install java-$1-openjdk-devel" && exit ;;
+    *" arch "*) echo "sudo pacman -S jdk$1-openjdk" && exit ;;
+    *" alpine "*) echo "sudo apk add openjdk$1-jdk" && exit ;;
+    *" Darwin "*) echo "brew install --cask temurin@25" && exit ;;
+  esac
+  echo 'mkdir -p ~/.jdks && curl -fL' \
+    "https://api.adoptium.net/v3/binary/latest/25/ga/linux/$(uname -m | sed s/x86_64/x64/)/jdk/hotspot/normal/eclipse" \
+    '| tar -xz -C ~/.jdks'
+)
+
 jdk_find() {
   jdk_least=$(($2 * 1000000))
   jdk_program=${3:-javac}
@@ -59,8 +79,8 @@ jdk_find() {
   if [ -z "$jdk_home" ]; then
     jdk_kind=JDK
     [ "$jdk_program" = javac ] || jdk_kind=Java
-    echo "$1: found no $jdk_kind $2 or later$jdk_unfit." \
-      "Install one (https://adoptium.net/temurin/releases/?version=25), or set JAVA_HOME." >&2
+    echo "$1: found no $jdk_kind $2 or later$jdk_unfit." >&2
+    printf 'Set JAVA_HOME to one, or install one:\n  %s\n' "$(jdk_install_command "$2")" >&2
     return 1
   fi
   JAVA_HOME=$jdk_home

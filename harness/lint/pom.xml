@@ -19,7 +19,9 @@
   <description>Checks all modules with Error Prone and NullAway in one pass. Not released.</description>
 
   <properties>
-    <linted>main</linted>
+    <!-- .ci/lint narrows the files, and names the source folders in which javac finds the other classes. -->
+    <lint.files>%regex[.*/src/(main|test)/java/.*[.]java]</lint.files>
+    <lint.sourcepath>${project.basedir}</lint.sourcepath>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -117,13 +119,12 @@
               <goal>compile</goal>
             </goals>
             <configuration>
-              <release>${maven.compiler.testRelease}</release>
+              <release>25</release>
               <compileSourceRoots>
                 <root>${project.basedir}/../..</root>
               </compileSourceRoots>
               <includes>
-                <include>**/src/main/java/**/*.java</include>
-                <include>**/src/${linted}/java/**/*.java</include>
+                <include>${lint.files}</include>
               </includes>
               <!-- Skip build output and standalone projects. -->
               <excludes>
@@ -133,6 +134,8 @@
               </excludes>
               <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
               <compilerArgs combine.children="append">
+                <arg>--source-path=${lint.sourcepath}</arg>
+                <arg>-implicit:none</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -159,18 +162,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>nightly</id>
-      <activation>
-        <property>
-          <name>nightly</name>
-        </property>
-      </activation>
-      <properties>
-        <linted>test</linted>
-      </properties>
-    </profile>
-  </profiles>
 </project>

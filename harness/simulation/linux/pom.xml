@@ -46,4 +46,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- An older JDK builds an empty jar. Faultline then reports that this simulator requires Java 25. -->
+    <profile>
+      <id>before-java-25</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.resources.skip>true</maven.resources.skip>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

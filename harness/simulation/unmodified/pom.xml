@@ -16,6 +16,7 @@
   <description>Java servers as they are released, in virtual time.</description>
 
   <properties>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
     <!-- Simulations are deterministic: a test that fails once has found a bug, so it is not retried. -->
     <surefire.rerunFailingTestsCount>0</surefire.rerunFailingTestsCount>
     <failsafe.rerunFailingTestsCount>0</failsafe.rerunFailingTestsCount>
@@ -52,4 +53,17 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- This simulator patches Java 25, so an older JDK cannot run its tests. -->
+    <profile>
+      <id>before-java-25</id>
+      <activation>
+        <jdk>(,25)</jdk>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>
