@@ -1,13 +1,13 @@
 package dev.faultline.checkers.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.HistoryImport;
+import dev.faultline.checkers.transactions.GoldenData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,14 +15,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks histories of others with known verdicts where they are there: in {@code shared/data}
- * beside the repository, or in the directory that {@code FAULTLINE_DATA} or the system property
- * {@code faultline.data} names.
- */
+/** Checks histories with known verdicts. {@link GoldenData} locates them. */
 class KnownVerdictsTest {
 
   private static final Budget BUDGET = new Budget(Duration.ofSeconds(60), 512 << 20);
@@ -31,34 +26,29 @@ class KnownVerdictsTest {
   private static final List<Verdict> TELL_NOTHING =
       List.of(Verdict.unknown("the history contains no client operations"), Report.NOTHING_TESTED);
 
-  private final Path directory = dataDirectory().resolve("linearizability");
-
-  @BeforeEach
-  void findsTheHistories() {
-    assumeTrue(
-        Files.isDirectory(directory), () -> "no histories with known verdicts: " + directory);
+  @Test
+  void decidesOurOwnHistories() throws IOException {
+    assertVerdicts(GoldenData.OWN.resolve("expected.csv"), 18);
   }
 
   @Test
   void agreesWithPorcupine() throws IOException {
-    List<String> rows = Files.readAllLines(directory.resolve("expected.csv"));
-    assertThat(rows).hasSizeGreaterThan(70);
+    assertVerdicts(GoldenData.thirdParty("linearizability/expected.csv"), 70);
+  }
+
+  private static void assertVerdicts(Path table, int minRows) throws IOException {
+    List<String> rows = Files.readAllLines(table);
+    assertThat(rows).hasSizeGreaterThan(minRows);
     for (String row : rows.subList(1, rows.size())) {
       String[] columns = row.split(",", 5);
-      CheckResult result = check(directory.resolve(columns[0]), columns[1]);
+      CheckResult result = check(table.resolveSibling(columns[0]), columns[1]);
       assertThat(result.verdict().word()).as(row).isEqualToIgnoringCase(columns[3]);
     }
   }
 
   @Test
-  void decidesEtcdsStoreWhereAThirdOfTheAnswersWasLost() throws IOException {
-    Path file = dataDirectory().resolve("reports").resolve("etcd-kv-lost-answers.ndjson");
-    assumeTrue(Files.exists(file), () -> "no such history: " + file);
-    assertThat(check(file, "etcd-kv").verdict()).isEqualTo(Verdict.valid());
-  }
-
-  @Test
   void agreesWithKnossos() throws IOException {
+    Path directory = GoldenData.thirdParty("linearizability");
     List<Path> files;
     try (Stream<Path> found = Files.walk(directory.resolve("knossos"))) {
       files = found.filter(file -> file.toString().endsWith(".edn")).toList();
@@ -82,10 +72,5 @@ class KnownVerdictsTest {
   private static CheckResult check(Path file, String model) throws IOException {
     Recording recording = new Recording(HistoryImport.read(file, Optional.empty()), null);
     return new LinearizabilityChecker(Models.named(model).orElseThrow()).check(recording, BUDGET);
-  }
-
-  private static Path dataDirectory() {
-    String named = System.getProperty("faultline.data", System.getenv("FAULTLINE_DATA"));
-    return named != null ? Path.of(named) : Path.of("..", "..", "shared", "data");
   }
 }

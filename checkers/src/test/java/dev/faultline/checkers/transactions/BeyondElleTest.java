@@ -1,12 +1,9 @@
 package dev.faultline.checkers.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.EventType;
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.transactions.IsolationOracleTest.Promise;
 import dev.faultline.checkers.transactions.SimulatedDatabase.Isolation;
 import dev.faultline.checkers.transactions.SimulatedDatabase.Op;
@@ -20,11 +17,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Lists the golden histories that Elle accepts and the complete check rejects. Each has a proof: a
@@ -37,13 +34,16 @@ class BeyondElleTest {
   private static final String HEADER =
       "history\tanomalies\tmodel without an order\tcompletions of the transactions that have none";
 
-  @Test
-  void theOracleProvesEachRejectionOfAHistoryThatElleAccepts() throws IOException {
-    Optional<Path> file = GoldenData.file("golden.jsonl");
-    assumeTrue(file.isPresent(), "there is no elle/golden.jsonl where faultline.data says");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theOracleProvesEachRejectionOfAHistoryThatElleAccepts(boolean fromElle) throws IOException {
     List<String> rows = new ArrayList<>(List.of(HEADER));
-    for (String line : Files.readAllLines(file.orElseThrow())) {
-      GoldenCase golden = new GoldenCase((Json.Obj) JsonReader.parse(line));
+    // Keep the rows of the other set of histories.
+    Files.readAllLines(FILE).stream()
+        .skip(1)
+        .filter(row -> GoldenData.isFromElle(row) != fromElle)
+        .forEach(rows::add);
+    for (GoldenCase golden : GoldenData.transactions(fromElle)) {
       TransactionAnalysis analysis = check(golden.transactions(), golden.options());
       assertThat(analysis.verdict().toString()).as(golden.name()).doesNotContain("bug");
       // What the fast pass finds without assumptions is proven by GoldenSetTest.
@@ -56,7 +56,7 @@ class BeyondElleTest {
     if (Boolean.getBoolean("beyond.write")) {
       Files.write(FILE, rows);
     }
-    assertThat(rows).isEqualTo(Files.readAllLines(FILE));
+    assertThat(rows).containsExactlyInAnyOrderElementsOf(Files.readAllLines(FILE));
   }
 
   private static TransactionAnalysis check(Transactions transactions, TransactionOptions options) {

@@ -1,19 +1,14 @@
 package dev.faultline.checkers.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.json.JsonReader;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Holds our verdicts against Elle's on hundreds of histories. Where we differ, the case stands in
@@ -21,14 +16,12 @@ import org.junit.jupiter.api.Test;
  */
 class GoldenSetTest {
 
-  @Test
-  void verdictsModelsAnomaliesAndEdgesAreElles() throws IOException {
-    Optional<Path> file = GoldenData.file("golden.jsonl");
-    assumeTrue(file.isPresent(), "there is no elle/golden.jsonl where faultline.data says");
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void verdictsModelsAnomaliesAndEdgesAreElles(boolean fromElle) throws IOException {
     Map<String, String> different = new TreeMap<>();
     List<String> unproven = new ArrayList<>();
-    for (String line : Files.readAllLines(file.orElseThrow())) {
-      GoldenCase golden = new GoldenCase((Json.Obj) JsonReader.parse(line));
+    for (GoldenCase golden : GoldenData.transactions(fromElle)) {
       GoldenComparison comparison = new GoldenComparison(golden, golden.analyse());
       List<String> differences = comparison.differences();
       // A value that nobody wrote: Elle ignores it; it must really be one.
@@ -43,6 +36,10 @@ class GoldenSetTest {
       }
     }
     assertThat(unproven).isEmpty();
-    assertThat(different.keySet()).isEqualTo(new TreeMap<>(ElleDifferences.TABLE).keySet());
+    assertThat(different.keySet())
+        .containsExactlyInAnyOrderElementsOf(
+            ElleDifferences.TABLE.keySet().stream()
+                .filter(name -> GoldenData.isFromElle(name) == fromElle)
+                .toList());
   }
 }

@@ -1,7 +1,6 @@
 package dev.faultline.checkers.transactions;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
@@ -23,13 +22,12 @@ class PublishedHistoriesTest {
 
   @Test
   void verdictsAreThePublishedOnes() throws IOException {
-    Optional<Path> table = GoldenData.file("isolation", "expected.tsv");
-    assumeTrue(table.isPresent(), "there is no isolation/expected.tsv where faultline.data says");
-    List<String> rows = Files.readAllLines(table.orElseThrow());
+    Path table = GoldenData.thirdParty("isolation/expected.tsv");
+    List<String> rows = Files.readAllLines(table);
     List<String> different = new ArrayList<>();
     for (String row : rows) {
       String[] cells = row.split("\t", -1);
-      Path file = table.orElseThrow().resolveSibling(cells[0]);
+      Path file = table.resolveSibling(cells[0]);
       TransactionOptions options =
           TransactionOptions.of(ConsistencyModel.named(cells[1]).orElseThrow());
       CheckResult result =

@@ -2,8 +2,8 @@ package dev.faultline.harness.cli;
 
 import static dev.faultline.harness.cli.CommandLineFixture.run;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.common.io.MoreFiles;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,21 +12,17 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Small histories as people have them, with what {@code check} must say of each; they lie in {@code
- * shared/data/reports}, {@code reports-2} and {@code reports-3} beside the repository.
- */
+/** Checks small histories that imitate the recordings of other tools and public bug reports. */
 class ReportedHistoriesTest {
 
-  private static final Path DATA = data();
-  private static final List<String> FOLDERS = List.of("reports", "reports-2");
+  private static final Path MESSAGES = Path.of("src/test/resources/reported/messages");
+  private static final Path VERDICTS = MESSAGES.resolveSibling("verdicts");
 
   /** File, options, verdict, and words that must be there. */
   private static final String REPORTED =
@@ -82,25 +78,14 @@ class ReportedHistoriesTest {
       server-reply.ndjson         | | INVALID | client 0  write  1  ok
       """;
 
-  @BeforeEach
-  void findsTheHistories() {
-    assumeTrue(Files.isDirectory(DATA.resolve("reports-2")), () -> "no histories in " + DATA);
-  }
-
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = REPORTED)
-  void areJudgedRightly(String file, @Nullable String options, String verdict, String told) {
+  void getTheExpectedMessage(String file, @Nullable String options, String verdict, String told) {
     List<String> arguments = new ArrayList<>(List.of("check"));
     if (options != null) {
       arguments.addAll(Arrays.asList(options.split(" ", -1)));
     }
-    arguments.add(
-        FOLDERS.stream()
-            .map(folder -> DATA.resolve(folder).resolve(file))
-            .filter(Files::exists)
-            .findFirst()
-            .orElseThrow()
-            .toString());
+    arguments.add(MESSAGES.resolve(file).toString());
     Ran ran = run(arguments.toArray(String[]::new));
     assertThat(ran.out()).as(ran.err()).startsWith(verdict + "  ").contains(told);
     assertThat(ran.status()).isEqualTo(exitCode(verdict));
@@ -108,11 +93,11 @@ class ReportedHistoriesTest {
 
   /** Of some the whole verdict is known, of others, {@code !INVALID}, only what it must not be. */
   @ParameterizedTest
-  @MethodSource("third")
-  void ofTheThirdSetAreJudgedRightly(String file, String options, String right) {
+  @MethodSource("verdicts")
+  void getTheExpectedVerdict(String file, String options, String right) {
     List<String> arguments = new ArrayList<>(List.of("check"));
     arguments.addAll(options.isEmpty() ? List.of() : Arrays.asList(options.split(" ", -1)));
-    arguments.add(DATA.resolve("reports-3").resolve(file).toString());
+    arguments.add(VERDICTS.resolve(file).toString());
     Ran ran = run(arguments.toArray(String[]::new));
     assertThat(ran.status()).as(ran.out() + ran.err()).isBetween(0, 2);
     if (right.startsWith("!")) {
@@ -122,36 +107,18 @@ class ReportedHistoriesTest {
     }
   }
 
-  static List<Arguments> third() throws IOException {
-    Path expected = DATA.resolve("reports-3").resolve("expected.tsv");
-    return Files.exists(expected)
-        ? Files.readAllLines(expected).stream()
-            .skip(1)
-            .map(row -> row.split("\t", -1))
-            .map(row -> Arguments.of(row[0], row[1], row[2]))
-            .toList()
-        : List.of(Arguments.of("", "", "")); // Skipped, like the others.
+  static List<Arguments> verdicts() throws IOException {
+    return Files.readAllLines(VERDICTS.resolve("expected.tsv")).stream()
+        .skip(1)
+        .map(row -> row.split("\t", -1))
+        .map(row -> Arguments.of(row[0], row[1], row[2]))
+        .toList();
   }
 
   @Test
   void noneIsLeftOut() throws IOException {
-    for (String folder : FOLDERS) {
-      Path expected = DATA.resolve(folder).resolve("expected.tsv");
-      assertThat(Files.readAllLines(expected).stream().skip(1))
-          .map(row -> row.split("\t", -1))
-          .filteredOn(row -> !row[1].startsWith("run "))
-          .extracting(row -> row[0])
-          .allMatch(file -> REPORTED.contains(file + " "));
-    }
-  }
-
-  /** Work trees of the repository may lie deeper than the repository. */
-  private static Path data() {
-    Path beside = Path.of("").toAbsolutePath();
-    while (beside.getParent() != null && !Files.isDirectory(beside.resolve("shared/data"))) {
-      beside = beside.getParent();
-    }
-    return beside.resolve("shared/data");
+    assertThat(MoreFiles.listFiles(MESSAGES))
+        .allMatch(file -> REPORTED.contains(file.getFileName() + " "));
   }
 
   private static int exitCode(String verdict) {

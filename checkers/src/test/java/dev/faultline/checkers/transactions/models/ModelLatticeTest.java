@@ -1,7 +1,6 @@
 package dev.faultline.checkers.transactions.models;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
@@ -110,9 +109,8 @@ class ModelLatticeTest {
   }
 
   private static Map<String, Json> table(String name) throws IOException {
-    Optional<Path> file = GoldenData.file("models.json");
-    assumeTrue(file.isPresent(), "there is no elle/models.json where faultline.data says");
-    Json.Obj all = (Json.Obj) JsonReader.parse(Files.readString(file.orElseThrow()));
+    Path file = GoldenData.thirdParty("elle/models.json");
+    Json.Obj all = (Json.Obj) JsonReader.parse(Files.readString(file));
     return ((Json.Obj) all.members().getOrDefault(name, Json.NULL)).members();
   }
 
