@@ -68,8 +68,6 @@ final class DoctorCommand extends FaultlineCommand {
    */
   private static final Runtime.Version BEST_JAVA = Runtime.Version.parse("25.0.3");
 
-  private static final String OTHER_JAVA =
-      "install a JDK from https://adoptium.net/temurin/releases/?version=25";
   private static final long MIN_FREE_BYTES = 1L << 30;
 
   @Option(
@@ -176,7 +174,9 @@ final class DoctorCommand extends FaultlineCommand {
   static Finding java(Runtime.Version version) {
     if (version.feature() < MIN_JAVA) {
       return new Finding(
-          Level.MISSING, "Java " + version + " is older than " + MIN_JAVA, OTHER_JAVA);
+          Level.MISSING,
+          "Java " + version + " is older than " + MIN_JAVA,
+          NodePrograms.JAVA_REMEDY);
     }
     if (version.feature() != BEST_JAVA.feature()) {
       return new Finding(
@@ -184,13 +184,13 @@ final class DoctorCommand extends FaultlineCommand {
           "Java "
               + version
               + " works, but simulating unmodified servers such as ZooKeeper requires Java 25",
-          OTHER_JAVA);
+          NodePrograms.JAVA_REMEDY);
     }
     return version.compareToIgnoreOptional(BEST_JAVA) < 0
         ? new Finding(
             Level.MISSING,
             "Java " + version + " can corrupt memory (JDK-8377811); this is fixed in 25.0.3",
-            OTHER_JAVA)
+            NodePrograms.JAVA_REMEDY)
         : new Finding(Level.OK, "Java " + version, "");
   }
 
@@ -254,7 +254,7 @@ final class DoctorCommand extends FaultlineCommand {
 
   private static Finding linuxPrograms() {
     try {
-      NodePrograms.require("").checkMachine();
+      NodePrograms.require().checkMachine();
       return new Finding(
           Level.OK, "Linux programs such as etcd can be simulated (--cluster simulated)", "");
     } catch (EnvironmentException e) {

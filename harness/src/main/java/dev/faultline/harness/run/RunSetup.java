@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
@@ -17,7 +16,6 @@ import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
-import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.FaultCommands;
@@ -312,13 +310,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
               + " have no sockets that test commands could connect to; use --cluster process"
               + (system instanceof RaftSystem ? ", or --system raft-server" : ""));
     }
-    try {
-      NodePrograms.require("").checkMachine();
-    } catch (EnvironmentException e) {
-      throw new UserError(
-          "commands",
-          "simulated test commands require the Linux simulator: " + e.what() + ". " + e.remedy());
-    }
+    var unused = SimulatorChoice.linuxPrograms();
   }
 
   /**

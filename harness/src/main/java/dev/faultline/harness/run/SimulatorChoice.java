@@ -18,6 +18,7 @@ import dev.faultline.harness.system.SimulatedSystem;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.HttpMaintenance;
+import dev.faultline.harness.system.machine.Program;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
 import java.util.ArrayList;
@@ -50,6 +51,8 @@ final class SimulatorChoice {
             .orElseThrow(() -> refusal(system, "faultline-unmodified is not on the class path"));
     try {
       return ofPrograms(system, options, hasCustomFaults, jvm);
+    } catch (Program.NotInstalledException e) {
+      throw new UserError(e);
     } catch (EnvironmentException e) {
       throw refusal(system, e.what());
     }
@@ -84,7 +87,7 @@ final class SimulatorChoice {
           whyNotJava = role.name().isEmpty() ? e.what() + "; " : "";
         }
       }
-      NodePrograms.require(whyNotJava).check(launch);
+      linuxPrograms().check(launch);
     }
     if (javaNodes.size() == roles.nodes().size()) {
       return forJava.orElseThrow();
@@ -105,6 +108,21 @@ final class SimulatorChoice {
             : "in Faultline's JVM: %s; the other nodes run as Linux programs"
                 .formatted(String.join(", ", javaNodes));
     return new LinuxSimulator(system, options, clients, javaNodes, remark);
+  }
+
+  /**
+   * Returns the runner of Linux programs.
+   *
+   * @throws UserError if this machine cannot simulate them; it reports a problem of the environment
+   */
+  static NodePrograms linuxPrograms() {
+    try {
+      NodePrograms programs = NodePrograms.require();
+      programs.checkMachine();
+      return programs;
+    } catch (EnvironmentException e) {
+      throw new UserError(e);
+    }
   }
 
   private static UserError refusal(SystemUnderTest system, String why) {

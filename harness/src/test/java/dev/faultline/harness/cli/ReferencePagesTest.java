@@ -31,7 +31,7 @@ class ReferencePagesTest {
   void faults(@TempDir Path directory) throws IOException {
     assumeTrue(EtcdSystem.PROGRAM.onPath().isPresent(), "etcd is not installed");
     try {
-      NodePrograms.require("").checkMachine();
+      NodePrograms.require().checkMachine();
     } catch (EnvironmentException e) {
       abort(e.what());
     }

@@ -89,9 +89,16 @@ class SimulatorChoiceTest {
         .hasMessageContaining("'-javaagent:a.jar'");
   }
 
+  @Test
+  void aProgramThatIsNotInstalledIsAProblemOfTheEnvironment() {
+    assertThatThrownBy(() -> simulator("no-such-server"))
+        .hasCauseInstanceOf(EnvironmentException.class)
+        .hasMessageContaining("no-such-server");
+  }
+
   private static void assumeLinuxSimulator() {
     try {
-      NodePrograms.require("").checkMachine();
+      NodePrograms.require().checkMachine();
     } catch (EnvironmentException e) {
       abort(e.what());
     }

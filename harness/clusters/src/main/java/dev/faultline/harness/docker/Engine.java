@@ -1,13 +1,16 @@
 package dev.faultline.harness.docker;
 
 import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.exception.DockerException;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.system.ContainerImage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,6 +20,8 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.testcontainers.DockerClientFactory;
 
 /**
@@ -28,6 +33,8 @@ public final class Engine {
   static final String RUN_LABEL = "dev.faultline.run";
 
   private static final String RYUK_DISABLED = "TESTCONTAINERS_RYUK_DISABLED";
+  private static final String UNIX_SCHEME = "unix://";
+  private static final String DEFAULT_HOST = UNIX_SCHEME + "/var/run/docker.sock";
   private static final long CONNECT_SECONDS = 60;
   private static final long PING_SECONDS = 5;
 
@@ -62,6 +69,7 @@ public final class Engine {
       checkItIsTheOneAskedFor();
       return new Engine(client);
     } catch (CompletionException e) {
+      requireSocketAccess(System.getenv("DOCKER_HOST"), Files::isWritable);
       throw e.getCause() instanceof TimeoutException
           ? new EnvironmentException(
               "the container engine did not respond within " + CONNECT_SECONDS + " s",
@@ -77,6 +85,26 @@ public final class Engine {
   }
 
   /**
+   * Reports a socket that exists but that this user may not open. Testcontainers does not tell that
+   * from a missing engine.
+   *
+   * @param host the value of {@code DOCKER_HOST}; null if it is not set
+   */
+  static void requireSocketAccess(@Nullable String host, Predicate<Path> isWritable)
+      throws EnvironmentException {
+    String address = host == null || host.isBlank() ? DEFAULT_HOST : host;
+    if (!address.startsWith(UNIX_SCHEME)) {
+      return;
+    }
+    Path socket = Path.of(address.substring(UNIX_SCHEME.length()));
+    if (Files.exists(socket) && !isWritable.test(socket)) {
+      throw new EnvironmentException(
+          "permission denied on the container engine's socket " + socket,
+          "Run 'sudo usermod -aG docker $USER' and log in again, or use rootless Docker. In a container, pass --group-add with the socket's group.");
+    }
+  }
+
+  /**
    * Verifies that the engine is the one in {@code DOCKER_HOST}, if that is set. Testcontainers
    * falls back to the default sockets when that engine does not respond.
    */
@@ -85,6 +113,7 @@ public final class Engine {
     String found =
         String.valueOf(DockerClientFactory.instance().getTransportConfig().getDockerHost());
     if (asked != null && !asked.isBlank() && !asked.equals(found)) {
+      requireSocketAccess(asked, Files::isWritable);
       throw new EnvironmentException(
           "cannot connect to a container engine at DOCKER_HOST=" + asked,
           "Start it, or unset DOCKER_HOST to use the engine at " + found + ".");
@@ -98,6 +127,21 @@ public final class Engine {
 
   public String version() {
     return String.valueOf(client.versionCmd().exec().getVersion());
+  }
+
+  /** Returns the digest that identifies a local image; empty if the engine lacks the image. */
+  public Optional<String> imageId(String reference) {
+    try {
+      return Optional.ofNullable(client.inspectImageCmd(reference).exec().getId());
+    } catch (DockerException unused) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns whether the engine has {@code image}, or this installation can build it. */
+  public boolean hasOrCanBuild(ContainerImage image) {
+    return imageId(image.reference()).isPresent()
+        || (image.recipe().isPresent() && new EngineImages(client, unused -> {}).canBuild());
   }
 
   /** Returns whether the engine still responds. Blocks for at most a few seconds. */

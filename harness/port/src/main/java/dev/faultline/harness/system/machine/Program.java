@@ -55,7 +55,7 @@ public record Program(String name, String remedy) {
     }
     return onPath()
         .orElseThrow(() ->
-            new EnvironmentException(
+            new NotInstalledException(
                 name.contains("/")
                     ? "program not found or not executable: " + name
                     : name + " is not on the PATH",
@@ -63,5 +63,15 @@ public record Program(String name, String remedy) {
                     + remedy
                     + "), pass its path to --program, or use --cluster docker."))
         .toString();
+  }
+
+  /** Thrown when a system's own program is not installed on this machine. */
+  public static final class NotInstalledException extends EnvironmentException {
+
+    private static final long serialVersionUID = 1L;
+
+    NotInstalledException(String what, String remedy) {
+      super(what, remedy);
+    }
   }
 }

@@ -27,7 +27,7 @@ final class BuiltInFixture {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (UserError e) {
-      assumeFalse(String.valueOf(e.getMessage()).contains("Maven"), e::getMessage);
+      assumeFalse(String.valueOf(e.getMessage()).contains("Maven cannot fetch"), e::getMessage);
       throw e;
     }
   }

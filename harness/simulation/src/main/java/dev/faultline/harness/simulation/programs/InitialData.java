@@ -109,7 +109,7 @@ final class InitialData {
     LoopbackNetwork network = new LoopbackNetwork(scheduler, links, scheduler::nowNanos);
     SimulatedClock clock = new SimulatedClock(calm, surroundings.chance("clock"));
     CompletableFuture<Integer> exit = new CompletableFuture<>();
-    try (NodePrograms.Machines machines = NodePrograms.require("").begin(surroundings, network)) {
+    try (NodePrograms.Machines machines = NodePrograms.require().begin(surroundings, network)) {
       NodeMachine machine =
           machines.machine(
               new NodeMachine.Setup(

@@ -17,6 +17,10 @@ public interface NodePrograms {
   /** The Java release for which the implementation is compiled. */
   int MIN_JAVA_VERSION = 25;
 
+  /** The advice for a Java version on which unmodified programs cannot be simulated. */
+  String JAVA_REMEDY =
+      "Install JDK 25.0.3 or a later update (https://adoptium.net/temurin/releases/?version=25), and set JAVA_HOME to it.";
+
   /**
    * Returns the implementation on the class path, or empty if there is none or this JDK is too old
    * for simulation.
@@ -31,16 +35,19 @@ public interface NodePrograms {
   /**
    * Returns the implementation on the class path.
    *
-   * @param context a prefix for the error message
    * @throws EnvironmentException if there is none
    */
-  static NodePrograms require(String context) throws EnvironmentException {
+  static NodePrograms require() throws EnvironmentException {
+    int java = Runtime.version().feature();
+    if (java < MIN_JAVA_VERSION) {
+      throw new EnvironmentException(
+          "simulating Linux programs requires Java 25, but this is Java " + java, JAVA_REMEDY);
+    }
     return find()
         .orElseThrow(() ->
             new EnvironmentException(
-                context
-                    + "simulating Linux programs requires Java 25 and faultline-linux on the class path",
-                "Use the 'faultline' command with a JDK 25, or --cluster process."));
+                "the Linux simulator is not on the class path",
+                "Add faultline-linux, built with JDK 25, or use the 'faultline' command."));
   }
 
   /**

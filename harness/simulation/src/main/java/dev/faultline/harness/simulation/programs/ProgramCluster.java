@@ -357,7 +357,7 @@ public final class ProgramCluster extends VirtualCluster {
 
   NodePrograms.Machines linuxMachines() throws EnvironmentException {
     if (linuxMachines == null) {
-      linuxMachines = NodePrograms.require("").begin(surroundings, clientHost.network());
+      linuxMachines = NodePrograms.require().begin(surroundings, clientHost.network());
     }
     return linuxMachines;
   }

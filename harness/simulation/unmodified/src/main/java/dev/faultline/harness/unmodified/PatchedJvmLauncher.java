@@ -4,6 +4,7 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.simulation.programs.ClientHost;
+import dev.faultline.harness.simulation.programs.NodePrograms;
 import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.SystemOptions;
@@ -77,7 +78,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
               + FEATURE
               + ", but this is Java "
               + Runtime.version(),
-          "Set JAVA_HOME to a JDK " + FEATURE + ", or use --cluster process.");
+          NodePrograms.JAVA_REMEDY);
     }
     Path patch = patch();
     List<String> command = new ArrayList<>();
