@@ -11,7 +11,9 @@ echo "exit-code=$code" >>"$GITHUB_OUTPUT"
 [ "$code" -le 2 ] || exit "$code"
 
 results=$OUT
-[ ! -d "$OUT/latest" ] || results=$OUT/latest
+# A hunt's results are hunt.json and all runs beside it. Its 'latest' is only one of them.
+read -r name _ <<<"$COMMAND"
+[ "$name" = hunt ] || [ ! -d "$OUT/latest" ] || results=$OUT/latest
 results=$(cd "$results" && pwd -P)
 echo "results=$results" >>"$GITHUB_OUTPUT"
 [ ! -f "$results/summary.md" ] || cat "$results/summary.md" >>"$GITHUB_STEP_SUMMARY"
