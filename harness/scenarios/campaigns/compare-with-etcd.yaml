@@ -1,11 +1,16 @@
 # Runs the bundled server and etcd with the same seeds, and therefore the same faults and clients. Needs etcd on the
-# PATH and takes about 90 minutes. To compare their performance, use './faultline compare'.
+# PATH, and adds container runs if Docker is available. To compare their performance, use './faultline compare'.
 name: compare-with-etcd
 time: 3h
 seeds: 3
 duration: 2m
 nodes: 3
 matrix:
-  workload: [register, append]
-  faults: [partition, [kill, pause], [slow, lossy]]
-  system: [raft, etcd]
+  - workload: [register, append]
+    faults: [partition, [kill, pause], [slow, lossy]]
+    system: [raft, etcd]
+  - name: containers
+    optional: true
+    cluster: docker
+    faults: [partition, [kill, pause]]
+    system: [raft, etcd]

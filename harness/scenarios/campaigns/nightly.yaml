@@ -1,5 +1,5 @@
-# Nightly campaign: the register and list workloads under each kind of fault on real processes, then simulated runs of
-# every workload. Takes about 2.5 hours on two idle cores.
+# Nightly campaign: the register and list workloads under each kind of fault on real processes, mixed faults in
+# containers if Docker is available, and simulated runs of every workload.
 name: nightly
 time: 4h
 seeds: 2
@@ -12,6 +12,12 @@ matrix:
       - pause
       - [slow, lossy, reset]
       - [partition, kill, pause, slow, lossy, reset]
+  - name: containers
+    optional: true
+    cluster: docker
+    nodes: 3
+    workload: [register, append]
+    faults: [[partition, kill, pause]]
   - name: simulated
     cluster: simulated
     duration: 30s

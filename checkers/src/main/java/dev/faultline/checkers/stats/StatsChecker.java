@@ -45,11 +45,13 @@ public final class StatsChecker implements Checker {
     }
   }
 
+  public static final String NAME = "stats";
+
   private static final int LONGEST_MESSAGE = 160;
 
   @Override
   public String name() {
-    return "stats";
+    return NAME;
   }
 
   @Override

@@ -60,13 +60,15 @@ public record CampaignFile(
    *     alone
    * @param axes the choices for each key that has a list of values, in file order
    * @param seeds the seed for each run of a combination; empty for a generated seed
+   * @param optional whether a configuration that cannot run here is skipped instead of refused
    */
   record Part(
       String where,
       String name,
       GivenOptions common,
       List<List<Choice>> axes,
-      List<Optional<Seed>> seeds) {
+      List<Optional<Seed>> seeds,
+      boolean optional) {
 
     /**
      * One value of a key.
@@ -101,7 +103,8 @@ public record CampaignFile(
     List<Optional<Seed>> fresh = Collections.nCopies(seeds, Optional.empty());
     List<Part> others =
         parts.stream()
-            .map(part -> new Part(part.where, part.name, part.common, part.axes, fresh))
+            .map(part ->
+                new Part(part.where, part.name, part.common, part.axes, fresh, part.optional))
             .toList();
     return new CampaignFile(name, time, seed, others);
   }
@@ -139,6 +142,7 @@ public record CampaignFile(
     private static final String SEED = Scenario.SEED.word();
     private static final String TIME = "time";
     private static final String SEEDS = "seeds";
+    private static final String OPTIONAL = "optional";
     private static final String MATRIX = "matrix";
     private static final List<String> CAMPAIGN_KEYS = List.of(NAME, TIME, SEED, SEEDS, MATRIX);
 
@@ -223,7 +227,7 @@ public record CampaignFile(
       GivenOptions fixed = common;
       List<List<Choice>> axes = new ArrayList<>();
       for (Map.Entry<String, YamlNode.Entry> entry : source.entries().entrySet()) {
-        if (List.of(NAME, SEEDS).contains(entry.getKey())) {
+        if (List.of(NAME, SEEDS, OPTIONAL).contains(entry.getKey())) {
           continue;
         }
         if (CAMPAIGN_KEYS.contains(entry.getKey())) {
@@ -241,7 +245,12 @@ public record CampaignFile(
       List<Optional<Seed>> seeds =
           source.value(SEEDS).isPresent() ? seeds(source.value(SEEDS).get()) : standard;
       String name = source.text(NAME).map(text -> word(text.value())).orElse("");
-      return new Part(node.where(), name, fixed, List.copyOf(axes), seeds);
+      boolean optional =
+          parse(
+                  source.text(OPTIONAL),
+                  text -> ScenarioKey.choose(text, new Boolean[] {true, false}, String::valueOf))
+              .orElse(false);
+      return new Part(node.where(), name, fixed, List.copyOf(axes), seeds, optional);
     }
 
     private List<Choice> axis(ScenarioKey<?> key, String where, List<YamlNode> values) {

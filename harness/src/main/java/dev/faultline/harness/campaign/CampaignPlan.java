@@ -1,13 +1,19 @@
 package dev.faultline.harness.campaign;
 
 import com.google.common.collect.Lists;
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.campaign.CampaignFile.Part;
 import dev.faultline.harness.campaign.CampaignFile.Part.Choice;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.docker.ServiceImages;
+import dev.faultline.harness.run.BuildFingerprint;
 import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.UnusedBuildError;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
@@ -16,26 +22,30 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.UpgradeSettings;
+import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.nemeses.fault.FaultSpec;
-import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.campaign.Campaign;
+import dev.faultline.results.campaign.CampaignText;
 import dev.faultline.results.campaign.Cell;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Expands a campaign into cells, one per run. Every configuration of the matrix runs once before
- * any is repeated, so that a campaign that runs out of time has still covered them all.
+ * any is repeated, so that a campaign that runs out of time has still covered them all. The entries
+ * of the matrix take turns, beginning with upgrades.
  */
 public final class CampaignPlan {
 
@@ -55,19 +65,23 @@ public final class CampaignPlan {
   private static final int MAX_CELLS = 100_000;
   private static final int MAX_PLACE_LENGTH = 80;
 
-  /**
-   * The minimum duration of a shortened run. Shorter runs leave no time for faults and recovery.
-   */
-  private static final Duration MIN_DURATION = Duration.ofSeconds(10);
-
   private final Map<ScenarioKey<?>, String> stronger;
   private final Seed seed;
   private final List<Cell> cells = new ArrayList<>();
   private final Map<String, Scenario> provisional = new LinkedHashMap<>();
-  private final List<String> leftOut = new ArrayList<>();
-  private final List<String> withoutUpgrade = new ArrayList<>();
+
+  /** The names of the skipped configurations, by reason. */
+  private final Map<String, List<String>> skipped = new LinkedHashMap<>();
+
+  /** The reason for which the campaign is refused if every configuration is skipped. */
+  private @Nullable UserError firstRefusal;
+
+  private final Set<String> fixedSeeds = new LinkedHashSet<>();
+
+  /** The position of each configuration in its matrix entry, by name. */
+  private final Map<String, Integer> positions = new LinkedHashMap<>();
+
   private final boolean hasUpgradeEntries;
-  private final Set<String> places = new HashSet<>();
 
   private CampaignPlan(CampaignFile file, Map<ScenarioKey<?>, String> stronger, Seed seed) {
     this.hasUpgradeEntries =
@@ -83,12 +97,24 @@ public final class CampaignPlan {
   /**
    * The planned runs of a campaign.
    *
-   * @param leftOut the configurations that are skipped because their system lacks the requested
-   *     deviation (injected bug)
-   * @param withoutUpgrade the configurations that are skipped because they need {@code
-   *     --upgrade-to}
+   * @param skipped a sentence for each group of configurations that are left out, with the reason
+   * @param fixedSeeds the names of the cells whose seeds are listed in the file
    */
-  public record Planned(List<Cell> cells, List<String> leftOut, List<String> withoutUpgrade) {}
+  public record Planned(List<Cell> cells, List<String> skipped, Set<String> fixedSeeds) {
+
+    /** Returns the checksums that must be unchanged when the campaign is resumed. */
+    public Campaign.Inputs inputs() throws IOException {
+      Hasher runs = Hashing.sha256().newHasher();
+      for (Cell cell : cells) {
+        runs.putUnencodedChars(
+            cell.name() + cell.options() + (fixedSeeds.contains(cell.name()) ? cell.seed() : ""));
+      }
+      return new Campaign.Inputs(
+          runs.hash().toString(),
+          BuildFingerprint.of(
+              CampaignTime.firstRound(cells).stream().map(CampaignRunner::scenario).toList()));
+    }
+  }
 
   /**
    * Expands {@code file} into cells.
@@ -103,21 +129,18 @@ public final class CampaignPlan {
       plan.add(part, file.name());
     }
     plan.inspectImages();
-    plan.cells.sort(Comparator.comparingInt(Cell::repetition)); // The sort is stable.
-    if (plan.cells.isEmpty() && !plan.leftOut.isEmpty()) {
-      throw new UserError(
-          "--" + ClusterSettings.DEVIATION.word(),
-          "no system in this campaign has the deviation '"
-              + stronger.get(ClusterSettings.DEVIATION)
-              + "'; see 'list deviations'");
+    plan.cells.sort(
+        Comparator.comparingInt(Cell::repetition)
+            .thenComparing(cell -> plan.positions.getOrDefault(cell.place(), 0))
+            .thenComparing(
+                cell -> !cell.options().containsKey(UpgradeSettings.UPGRADE_TO.storedWord())));
+    if (plan.cells.isEmpty() && plan.firstRefusal != null) {
+      throw plan.firstRefusal;
     }
-    if (plan.cells.isEmpty() && !plan.withoutUpgrade.isEmpty()) {
-      throw new UserError(
-          "--" + UpgradeSettings.UPGRADE_TO.word(),
-          "is required, because this campaign has only upgrade tests");
-    }
-    return new Planned(
-        List.copyOf(plan.cells), List.copyOf(plan.leftOut), List.copyOf(plan.withoutUpgrade));
+    List<String> skipped = new ArrayList<>();
+    plan.skipped.forEach(
+        (reason, places) -> skipped.add(CampaignText.configurations(places) + ": " + reason));
+    return new Planned(List.copyOf(plan.cells), skipped, plan.fixedSeeds);
   }
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
@@ -151,12 +174,13 @@ public final class CampaignPlan {
               + MAX_CELLS
               + " runs; use fewer seeds or a smaller matrix");
     }
+    int position = 0;
     for (List<Choice> combination : Lists.cartesianProduct(part.axes())) {
-      add(part, combination, campaign);
+      add(part, combination, position++, campaign);
     }
   }
 
-  private void add(Part part, List<Choice> choices, String campaign) {
+  private void add(Part part, List<Choice> choices, int position, String campaign) {
     GivenOptions given = part.common();
     List<String> words = new ArrayList<>();
     StringBuilder circumstances = new StringBuilder();
@@ -172,7 +196,7 @@ public final class CampaignPlan {
       }
     }
     String place = words.isEmpty() ? campaign : String.join(".", words);
-    if (!places.add(place)) {
+    if (positions.putIfAbsent(place, position) != null) {
       throw new UserError(
           part.where(),
           "two configurations in the matrix are named '"
@@ -189,14 +213,41 @@ public final class CampaignPlan {
     Map<ScenarioKey<?>, String> overrides = overrides(given);
     Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(overrides)));
     if (isUpgradeEntry(given) && scenario.upgrade().target().isEmpty()) {
-      withoutUpgrade.add(place);
+      skip(
+          place,
+          "an upgrade test needs --upgrade-to",
+          new UserError(
+              "--upgrade-to", "is required, because this campaign has only upgrade tests"));
       return;
     }
     if (stronger.containsKey(ClusterSettings.DEVIATION) && !supportsDeviation(scenario)) {
-      leftOut.add(place);
+      skip(
+          place,
+          "the system does not have this deviation",
+          new UserError(
+              "--deviation",
+              "no system in this campaign has the deviation '%s'; see 'list deviations'"
+                  .formatted(stronger.get(ClusterSettings.DEVIATION))));
       return;
     }
-    validate(place, scenario);
+    try {
+      validate(scenario, part.optional());
+    } catch (UserError e) {
+      // The build on the command line is tested wherever it can run, but an upgrade must take
+      // place.
+      boolean lacksBuild = e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty();
+      if (part.optional() || lacksBuild) {
+        skip(
+            place,
+            e.getCause() instanceof EnvironmentException missing ? missing.what() : e.what(),
+            e);
+        return;
+      }
+      throw scenario.places().containsValue(e.where())
+              || e.getCause() instanceof EnvironmentException
+          ? e
+          : new UserError("the runs of " + place, String.valueOf(e.getMessage()));
+    }
     Map<String, String> options = options(given, overrides, scenario);
     if (scenario.provisional().isPresent()) {
       provisional.put(place, scenario);
@@ -205,6 +256,16 @@ public final class CampaignPlan {
       Seed drawn = seed.fork(part.name() + ": " + circumstances + repetition);
       Seed runSeed = part.seeds().get(repetition - 1).orElse(drawn);
       cells.add(cell(place, repetition, runSeed, scenario, options));
+      if (part.seeds().get(repetition - 1).isPresent()) {
+        fixedSeeds.add(cells.getLast().name());
+      }
+    }
+  }
+
+  private void skip(String place, String reason, UserError refusal) {
+    skipped.computeIfAbsent(reason, unused -> new ArrayList<>()).add(place);
+    if (firstRefusal == null) {
+      firstRefusal = refusal;
     }
   }
 
@@ -224,6 +285,9 @@ public final class CampaignPlan {
     }
     Map<ScenarioKey<?>, String> overrides = new LinkedHashMap<>(stronger);
     overrides.keySet().removeAll(UpgradeSettings.KEYS);
+    // These name the old version.
+    overrides.remove(ClusterSettings.PROGRAM);
+    overrides.remove(ClusterSettings.IMAGE);
     Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(overrides)));
     String version = target.replaceFirst("^.*:", "");
     if (Files.exists(Path.of(target))) {
@@ -248,14 +312,21 @@ public final class CampaignPlan {
                 system.deviations().stream().anyMatch(bug -> bug.name().equals(deviation.get())));
   }
 
-  /** Validates a configuration up front, so that a mistake does not surface only after hours. */
-  private void validate(String place, Scenario scenario) {
-    try {
-      RunSetup.of(scenario).close();
-    } catch (UserError e) {
-      throw scenario.places().containsValue(e.where())
-          ? e
-          : new UserError("the runs of " + place, String.valueOf(e.getMessage()));
+  /**
+   * Validates a configuration up front, so that a mistake does not surface only after hours. An
+   * optional one also needs its container engine and its images, which are not pulled for it.
+   */
+  private static void validate(Scenario scenario, boolean isOptional) {
+    try (RunSetup setup = RunSetup.of(scenario)) {
+      for (ContainerImage image : setup.request().images()) {
+        if (isOptional && !Engine.connect().hasOrCanBuild(image)) {
+          throw new EnvironmentException(
+              "the container engine does not have the image " + image.reference(),
+              "Build or pull it.");
+        }
+      }
+    } catch (EnvironmentException e) {
+      throw new UserError(e);
     }
   }
 
@@ -309,44 +380,8 @@ public final class CampaignPlan {
         cluster.nodes(),
         scenario.workload(),
         scenario.faults().kinds().stream().map(FaultSpec::toString).toList(),
-        expected(cluster.kind(), scenario.load().duration()).toNanos(),
-        null);
-  }
-
-  /**
-   * Estimates the real time that a run takes, including startup, healing, final reads and checking.
-   */
-  private static Duration expected(ClusterKind kind, Duration duration) {
-    return switch (kind) {
-      case PROCESS -> duration.plusSeconds(15);
-      case DOCKER, SSH, EXISTING -> duration.plusSeconds(30);
-      case SIMULATED -> duration.dividedBy(10).plusSeconds(1);
-    };
-  }
-
-  /**
-   * Returns {@code cells} with their durations scaled down to fit into {@code time}, as far as
-   * possible. No run is shortened to less than ten seconds.
-   */
-  public static List<Cell> shortened(List<Cell> cells, Duration time) {
-    long all = cells.stream().mapToLong(Cell::expectedNanos).sum();
-    double factor = (double) time.toNanos() / Math.max(1, all);
-    if (factor >= 1) {
-      return cells;
-    }
-    List<Cell> shorter = new ArrayList<>();
-    for (Cell cell : cells) {
-      Map<String, String> options = new LinkedHashMap<>(cell.options());
-      Scenario scenario = CampaignRunner.scenario(cell);
-      Duration planned = scenario.load().duration();
-      Duration scaled = Duration.ofSeconds(Math.round(planned.toSeconds() * factor));
-      Duration duration = scaled.compareTo(MIN_DURATION) < 0 ? MIN_DURATION : scaled;
-      if (duration.compareTo(planned) < 0) {
-        options.put(LoadSettings.DURATION.word(), HumanDuration.format(duration));
-      }
-      Duration least = duration.compareTo(planned) < 0 ? duration : planned;
-      shorter.add(cell.with(options, expected(scenario.cluster().kind(), least).toNanos()));
-    }
-    return shorter;
+        CampaignTime.expected(cluster.kind(), scenario.load().duration()).toNanos(),
+        null,
+        List.of());
   }
 }

@@ -1,6 +1,7 @@
 package dev.faultline.harness.campaign;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
@@ -44,7 +45,11 @@ import java.util.stream.Collectors;
  */
 public final class CampaignRunner {
 
+  /** The number of times that an inconclusive run is replaced by one with another seed. */
+  private static final int MAX_REPLACEMENTS = 3;
+
   private final CampaignDirectory directory;
+  private final Set<String> fixedSeeds;
   private final Listener listener;
   private final int atOnce;
   private final RunSeries series = new RunSeries();
@@ -75,10 +80,16 @@ public final class CampaignRunner {
    * Creates a runner.
    *
    * @param campaign the campaign to execute; runs that already have an outcome are skipped
+   * @param fixedSeeds the names of the cells whose seeds must not be replaced
    * @param atOnce the number of runs to execute in parallel
    */
   public CampaignRunner(
-      Campaign campaign, CampaignDirectory directory, Listener listener, int atOnce) {
+      Campaign campaign,
+      Set<String> fixedSeeds,
+      CampaignDirectory directory,
+      Listener listener,
+      int atOnce) {
+    this.fixedSeeds = fixedSeeds;
     this.campaign = campaign;
     this.atOnce = atOnce;
     this.directory = directory;
@@ -133,7 +144,7 @@ public final class CampaignRunner {
         if (!begun.contains(cell.name()) && isTimeFor(cell)) {
           begun.add(cell.name());
           RunListener shown = listener.runBegins(at + 1, cells.size(), cell);
-          return Optional.of(() -> run(cell, shown).map(cell::with));
+          return Optional.of(() -> runUntilConclusive(cell, shown));
         }
       }
       return Optional.empty();
@@ -160,8 +171,7 @@ public final class CampaignRunner {
     long spentOnSuch = 0;
     long expectedOfSuch = 0;
     for (Cell made : campaign.cells()) {
-      RunOutcome outcome = made.outcome();
-      if (outcome != null) {
+      for (RunOutcome outcome : made.attempts()) {
         spent += outcome.durationNanos();
         boolean such = made.cluster().equals(cell.cluster());
         spentOnSuch += such ? outcome.durationNanos() : 0;
@@ -170,6 +180,25 @@ public final class CampaignRunner {
     }
     double slowness = expectedOfSuch == 0 ? 1 : (double) spentOnSuch / expectedOfSuch;
     return spent == 0 || spent + cell.expectedNanos() * slowness <= (double) budget * atOnce;
+  }
+
+  /**
+   * Runs {@code cell}, and replaces its seed while the checkers return UNKNOWN. A violation, a
+   * failed start and an internal error are final. Returns empty if the campaign was interrupted.
+   */
+  private Optional<Cell> runUntilConclusive(Cell cell, RunListener shown) throws IOException {
+    Optional<RunOutcome> outcome = run(cell, shown);
+    boolean isInconclusive =
+        outcome
+            .filter(run -> run.exitCode() == ExitCode.UNKNOWN.status() && run.directory() != null)
+            .isPresent();
+    if (!isInconclusive
+        || cell.replaced().size() == MAX_REPLACEMENTS
+        || fixedSeeds.contains(cell.name())) {
+      return outcome.map(cell::with);
+    }
+    Seed next = Seed.parse(cell.seed()).fork("replacement");
+    return runUntilConclusive(cell.replacing(outcome.get(), next.toString()), shown);
   }
 
   private Optional<RunOutcome> run(Cell cell, RunListener shown) throws IOException {

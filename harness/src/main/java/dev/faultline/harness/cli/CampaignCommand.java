@@ -2,13 +2,14 @@ package dev.faultline.harness.cli;
 
 import static dev.faultline.workloads.Option.numberBetween;
 
-import dev.faultline.checkers.Counted;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.campaign.AcceptedFindings;
 import dev.faultline.harness.campaign.CampaignFile;
 import dev.faultline.harness.campaign.CampaignPlan;
 import dev.faultline.harness.campaign.CampaignRunner;
+import dev.faultline.harness.campaign.CampaignTime;
+import dev.faultline.harness.campaign.Resumption;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
 import dev.faultline.harness.run.NotKeptException;
 import dev.faultline.harness.run.Run;
@@ -23,6 +24,7 @@ import dev.faultline.results.campaign.CampaignDirectory.Kept;
 import dev.faultline.results.campaign.CampaignReports;
 import dev.faultline.results.campaign.Cell;
 import dev.faultline.results.campaign.Shard;
+import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,7 +58,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:Every run passed, or had only accepted findings.",
       "1:A run found a violation that is not accepted.",
-      "2:A run was inconclusive, or a shard is missing.",
+      "2:A run stayed inconclusive, a configuration never ran, or a shard is missing.",
       "4:A run could not be started.",
       "130:Interrupted.",
       "254:Invalid option or input.",
@@ -100,7 +102,7 @@ final class CampaignCommand extends FaultlineCommand {
   @Option(
       names = "--resume",
       description =
-          "Continue the last campaign of this name in --out if it did not finish; otherwise start a new one.")
+          "Continue the last campaign of this name in --out if it did not finish and has the same options, label and build; otherwise start a new one.")
   boolean resume;
 
   @Option(
@@ -133,11 +135,20 @@ final class CampaignCommand extends FaultlineCommand {
       throw mistake("--against: " + output.against + " does not exist");
     }
     AcceptedFindings accepted = AcceptedFindings.of(named);
-    Campaign planned = plan(named, screen).accepting(accepted.reasons());
-    Optional<Kept> unfinished = resume ? unfinished(planned) : Optional.empty();
-    if (resume && unfinished.isEmpty()) {
-      screen.line("no unfinished campaign in " + output.out + "; starting a new one");
-    }
+    CampaignFile file = file(named);
+    Map<ScenarioKey<?>, String> overrides = ScenarioOptions.commandLine(spec);
+    Optional<Seed> givenSeed =
+        Optional.ofNullable(overrides.remove(Scenario.SEED))
+            .map(text -> read("--seed", text, Seed::parse))
+            .or(file::seed);
+    Seed seed = givenSeed.orElseGet(Seed::fresh);
+    CampaignPlan.Planned plan = CampaignPlan.of(file, overrides, seed);
+    plan.skipped().forEach(group -> screen.note("skipped " + group));
+    Campaign planned = schedule(file, plan, seed, screen).accepting(accepted.reasons());
+    Optional<Kept> unfinished =
+        resume
+            ? Resumption.find(planned, givenSeed.isPresent(), output.out, screen::note)
+            : Optional.empty();
     CampaignDirectory directory =
         unfinished.isPresent() ? unfinished.get().directory() : create(planned);
     Campaign campaign =
@@ -145,7 +156,7 @@ final class CampaignCommand extends FaultlineCommand {
             .map(
                 kept -> kept.campaign().within(planned.budgetNanos()).accepting(planned.accepted()))
             .orElse(planned);
-    List<Kept> earlier = output.earlier(campaign);
+    List<Kept> earlier = output.earlier(campaign, screen);
     try (var unused =
         directory
             .hold()
@@ -155,7 +166,8 @@ final class CampaignCommand extends FaultlineCommand {
                     "Wait for it to finish, or omit --resume to start another one."))) {
       CampaignProgress shown = new CampaignProgress(screen, directory, earlier, atOnce > 1);
       shown.begins(campaign);
-      CampaignRunner runner = new CampaignRunner(campaign, directory, shown, atOnce);
+      CampaignRunner runner =
+          new CampaignRunner(campaign, plan.fixedSeeds(), directory, shown, atOnce);
       try (GracefulExit unused2 = new GracefulExit(runner::interrupt)) {
         Campaign ended = runner.execute();
         CampaignComparison comparison = new CampaignComparison(new Kept(directory, ended), earlier);
@@ -183,35 +195,32 @@ final class CampaignCommand extends FaultlineCommand {
     return words;
   }
 
-  private Campaign plan(String name, RunOutput screen) throws IOException {
+  private CampaignFile file(String name) throws IOException {
     CampaignFile campaignFile = CampaignFile.read(name);
-    CampaignFile file =
-        seeds == null
-            ? campaignFile
-            : campaignFile.withSeeds(
-                read("--runs", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
-    Map<ScenarioKey<?>, String> stronger = ScenarioOptions.commandLine(spec);
-    String given = stronger.remove(Scenario.SEED);
-    Seed seed =
-        given == null ? file.seed().orElseGet(Seed::fresh) : read("--seed", given, Seed::parse);
+    return seeds == null
+        ? campaignFile
+        : campaignFile.withSeeds(
+            read("--runs", seeds, text -> numberBetween(1, CampaignFile.MAX_SEEDS, text)));
+  }
+
+  /** Fits the planned runs into the time limit, and warns if it cannot suffice. */
+  private Campaign schedule(
+      CampaignFile file, CampaignPlan.Planned plan, Seed seed, RunOutput screen)
+      throws IOException {
     Shard part = shard.read(this);
     Duration most = time == null ? null : read("--time-limit", time, HumanDuration::parse);
-    CampaignPlan.Planned plan = CampaignPlan.of(file, stronger, seed);
-    if (!plan.leftOut().isEmpty()) {
-      screen.note(
-          "skipped, because their systems do not have this deviation: "
-              + String.join(", ", plan.leftOut()));
-    }
-    if (!plan.withoutUpgrade().isEmpty()) {
-      screen.note(
-          "skipped, because they need --upgrade-to: "
-              + Counted.of(plan.withoutUpgrade().size(), "configuration"));
-    }
+
     List<Cell> cells = plan.cells();
     Optional<Duration> budget = file.time();
     if (most != null) {
       budget = Optional.of(most);
-      cells = CampaignPlan.shortened(cells, most.multipliedBy((long) part.of() * atOnce));
+      cells = CampaignTime.shortened(cells, most.multipliedBy((long) part.of() * atOnce));
+    }
+    Duration needed = CampaignTime.ofFirstRound(cells).dividedBy((long) part.of() * atOnce);
+    if (budget.filter(limit -> limit.compareTo(needed) < 0).isPresent()) {
+      screen.note(
+          "one run of each configuration takes about %s, more than the time limit; the campaign cannot pass unless all of them run"
+              .formatted(NumberText.duration(needed.toNanos())));
     }
     return new Campaign(
         Campaign.VERSION,
@@ -224,18 +233,9 @@ final class CampaignCommand extends FaultlineCommand {
         budget.map(Duration::toNanos).orElse(null),
         part,
         cells,
-        Map.of());
-  }
-
-  /**
-   * Returns the most recent campaign that matches {@code planned} and has the same shard, or empty
-   * if there is none or it has finished.
-   */
-  private Optional<Kept> unfinished(Campaign planned) throws IOException {
-    return CampaignDirectory.before(planned, output.out).reversed().stream()
-        .filter(kept -> kept.campaign().shard().equals(planned.shard()))
-        .findFirst()
-        .filter(kept -> kept.campaign().ended() == null);
+        Map.of(),
+        plan.skipped(),
+        plan.inputs());
   }
 
   private CampaignDirectory create(Campaign campaign) throws EnvironmentException {

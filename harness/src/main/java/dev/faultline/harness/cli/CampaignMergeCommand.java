@@ -44,7 +44,7 @@ final class CampaignMergeCommand extends FaultlineCommand {
     Kept merged = merge.into(output.out);
     ShardOptions.reportMissing(merge.missing(), screen);
     CampaignComparison comparison =
-        new CampaignComparison(merged, output.earlier(merged.campaign()));
+        new CampaignComparison(merged, output.earlier(merged.campaign(), screen));
     CampaignReports.write(comparison);
     print(output.screen(screen, comparison));
     output.deleteOldRuns(screen, comparison);

@@ -53,14 +53,18 @@ final class CampaignOutput {
   boolean json;
 
   /** Returns the earlier campaigns to compare {@code campaign} with, oldest first. */
-  List<Kept> earlier(Campaign campaign) throws IOException {
+  List<Kept> earlier(Campaign campaign, RunOutput screen) throws IOException {
     if (against != null && Files.isRegularFile(new CampaignDirectory(against).json())) {
       return List.of(CampaignDirectory.open(against));
     }
     if (against != null && !Files.isDirectory(against)) {
       throw new NoSuchFileException(against.toString());
     }
-    return CampaignDirectory.before(campaign, against == null ? out : against);
+    return CampaignDirectory.before(
+        campaign,
+        CampaignDirectory.all(
+            against == null ? out : against,
+            damaged -> screen.note("ignoring an earlier campaign: " + damaged.getMessage())));
   }
 
   /**

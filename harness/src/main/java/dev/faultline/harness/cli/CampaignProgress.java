@@ -79,6 +79,9 @@ final class CampaignProgress implements CampaignRunner.Listener {
 
   @Override
   public void runEnded(Cell cell, Campaign soFar) throws IOException {
+    cell.replaced()
+        .forEach(attempt ->
+            screen.progress("    UNKNOWN, replaced with another seed  " + attempt.sentence()));
     RunOutcome outcome = Objects.requireNonNull(cell.outcome());
     screen.progress(
         "    "

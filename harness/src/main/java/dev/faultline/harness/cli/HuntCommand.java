@@ -26,7 +26,9 @@ import dev.faultline.harness.simulation.programs.PatchedJvm;
 import dev.faultline.harness.simulation.programs.PatchedJvm.Compilers;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.LockFile;
 import dev.faultline.results.campaign.Shard;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,7 +65,7 @@ import picocli.CommandLine.Parameters;
     exitCodeList = {
       "0:No violation was found.",
       "1:At least one run found a violation.",
-      "2:No violation was found, but a run was inconclusive or none finished.",
+      "2:No violation was found, but a run could not be checked, or the runs tested too little.",
       "4:The environment is not ready; see 'faultline doctor'.",
       "254:Invalid option or input."
     },
@@ -92,7 +94,8 @@ final class HuntCommand extends FaultlineCommand {
   @Option(
       names = "--runs",
       paramLabel = "N",
-      description = "Maximum number of runs, across all shards.")
+      description =
+          "Number of runs, across all shards. Up to ten are added if none was conclusive.")
   long runs = Long.MAX_VALUE;
 
   @Option(names = "--until-found", description = "Stop at the first violation.")
@@ -113,7 +116,10 @@ final class HuntCommand extends FaultlineCommand {
 
   @Mixin ShardOptions shard = new ShardOptions();
 
-  @Option(names = "--resume", description = "Continue the hunt that is stored in --out.")
+  @Option(
+      names = "--resume",
+      description =
+          "Continue the hunt that is stored in --out. It starts again if the build has changed.")
   boolean resume;
 
   @Option(
@@ -163,6 +169,27 @@ final class HuntCommand extends FaultlineCommand {
     Duration time = duration();
     List<String> ignored = ignoredOptions();
     HuntFile begun = resume ? resumed() : fresh();
+    try (Closeable unused =
+        PatchedJvmCommand.isChild() ? () -> {} : lock(out)) { // The parent has it.
+      return execute(begun, time, ignored);
+    }
+  }
+
+  /** Keeps two hunts from overwriting each other's hunt.json. */
+  private static Closeable lock(Path out) throws EnvironmentException {
+    try {
+      return LockFile.tryLock(Files.createDirectories(out).resolve(".hunt.lock"))
+          .orElseThrow(() ->
+              new EnvironmentException(
+                  "another hunt is running in " + out,
+                  "Wait for it to finish, or choose another directory with --out."));
+    } catch (IOException e) {
+      throw new NotKeptException("hunt", out, e);
+    }
+  }
+
+  private int execute(HuntFile begun, Duration time, List<String> ignored)
+      throws IOException, EnvironmentException {
     GivenOptions given = ScenarioOptions.given(begun.options(), begun.scenario().orElse(null));
     Scenario common = Scenario.resolve(given);
     boolean unmodified = RunSetup.askSimulator(common, Simulator::runsPrograms);
@@ -185,6 +212,19 @@ final class HuntCommand extends FaultlineCommand {
             begun.seed(),
             new Hunt.Limits(time, inThisJvm, untilFound),
             screen::ended);
+    String fingerprint = hunt.fingerprint();
+    // A child JVM continues one command, whose findings must not be lost.
+    if (!PatchedJvmCommand.isChild() && begun.record().differsFrom(fingerprint)) {
+      new RunOutput(err())
+          .note("the build or the scenario has changed since this hunt began; starting it again");
+      HuntFile restarted = begun.restarted();
+      keep(restarted, out);
+      return execute(restarted, time, ignored);
+    }
+    boolean isNew = begun.record().totals().runs() == 0;
+    if (isNew) {
+      begun.record().recordFingerprint(fingerprint);
+    }
     if (unmodified && !PatchedJvmCommand.isChild() && hunt.lacksFaults()) {
       screen.line(
           "note: the system file disables faults, so none are injected; use --faults to enable some");
@@ -194,7 +234,7 @@ final class HuntCommand extends FaultlineCommand {
     }
     ignored.forEach(new RunOutput(err())::note);
     keep(begun, out);
-    if (!resume) {
+    if (isNew) {
       new CodeFile(out).begin();
     }
     if (unmodified) {
@@ -209,12 +249,15 @@ final class HuntCommand extends FaultlineCommand {
         })) {
       Shard part = begun.part();
       screen.line("hunting with seed " + begun.seed() + (part.whole() ? "" : ", shard " + part));
-      if (!resume && part.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
+      if (isNew && part.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
         new RegressionReplay(hunt, common.cluster(), unmodified)
             .replay(new RegressionFile(regressions))
             .ifPresent(screen::line);
       }
       hunt.run(unmodified ? 1 : threads, part, begun.record().totals().last(), begun.leads());
+      if (inThisJvm == runs) {
+        hunt.replaceInconclusiveRuns(begun);
+      }
       screen.end();
       if (unmodified) {
         new CodeFile(out).add(PatchedJvm.find().orElseThrow().methods());
@@ -346,6 +389,10 @@ final class HuntCommand extends FaultlineCommand {
       throw mistake(
           "hunts always run in simulation; for many runs on --cluster %s, use 'campaign'"
               .formatted(cluster.word()));
+    }
+    if (options.containsKey(ClusterSettings.IMAGE)
+        && !scenarioOptions().containsKey(ClusterSettings.PROGRAM)) {
+      throw mistake("hunts cannot run --image; name the build with --program, or use 'campaign'");
     }
     return options.keySet().stream()
         .map(key -> "--" + key.word() + " is ignored: hunts always run in simulation")

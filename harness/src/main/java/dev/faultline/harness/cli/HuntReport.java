@@ -77,7 +77,7 @@ record HuntReport(
         RunSetup.isSimulatedInProcess(common)
             ? RunSetup.askSimulator(common, Simulator::coveragePoints)
             : List.of();
-    HuntSummary summary = new HuntSummary(hunt, points, findings);
+    HuntSummary summary = new HuntSummary(hunt, points, findings, hunt.record().evidenceGap(given));
     if (json) {
       command.print(JsonFiles.text(summary.document()));
       return summary.exitCode();

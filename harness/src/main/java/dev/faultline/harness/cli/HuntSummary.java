@@ -3,6 +3,7 @@ package dev.faultline.harness.cli;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.hunt.Exercised;
+import dev.faultline.harness.hunt.HuntEvidence;
 import dev.faultline.harness.hunt.HuntFigures;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -26,8 +28,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param points the coverage points that the system declares before it runs
  * @param findings one for each kind, violations first
+ * @param evidenceGap what the hunt has not tested, which keeps it from passing
  */
-record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
+record HuntSummary(
+    HuntFile hunt, List<String> points, List<Finding> findings, Optional<String> evidenceGap) {
 
   /** More would push the verdict off a small terminal. All are shown in full above it. */
   private static final int MAX_FURTHER_FINDINGS = 3;
@@ -74,6 +78,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
       long huntedMillis,
       long simulatedMillis,
       Exercised exercised,
+      HuntEvidence evidence,
       Map<String, Long> accepted,
       Coverage coverage,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CallSites callSites,
@@ -88,8 +93,10 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
       return ExitCode.INVALID;
     }
     // A shard may have been assigned no runs, which is not a failure.
-    boolean hasNoRun = totals().runs() == 0 && hunt.part().whole();
-    return totals().undecided() > 0 || hasNoRun ? ExitCode.UNKNOWN : ExitCode.VALID;
+    boolean isEmptyShard = totals().runs() == 0 && !hunt.part().whole();
+    return totals().undecided() > 0 || (evidenceGap.isPresent() && !isEmptyShard)
+        ? ExitCode.UNKNOWN
+        : ExitCode.VALID;
   }
 
   Document document() {
@@ -105,6 +112,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
         totals.huntedMillis(),
         totals.simulatedMillis(),
         hunt.record().exercised(),
+        hunt.record().evidence(),
         hunt.record().acceptedRuns(),
         coverage(),
         callSites(),
@@ -159,6 +167,11 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
         .forEach((assertion, closest) ->
             lines.add("closest approach to '" + assertion + "': " + closest));
     lines.add(HuntScreen.words(totals));
+    if (isDetailed && record.evidence().weak() > 0) {
+      lines.add(
+          NumberText.count(record.evidence().weak(), "run")
+              + " did not count: a fault had no effect, or too little succeeded");
+    }
     lines.add(
         "simulated: %s operations in %s (%sx real time)"
             .formatted(
@@ -235,7 +248,7 @@ record HuntSummary(HuntFile hunt, List<String> points, List<Finding> findings) {
                   .formatted(
                       hunt.record().acceptedRuns().isEmpty() ? "" : "new ",
                       NumberText.count(totals().runs(), "run"))
-              : "no run finished in time; raise the limit, for example with --time-limit 10m";
+              : evidenceGap.orElse("a run was inconclusive");
       return new ResultScreen(style, exitCode().word(), headline).endWith("continue", resume);
     }
     Finding first = findings.getFirst();

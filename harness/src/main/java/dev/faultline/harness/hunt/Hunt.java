@@ -1,10 +1,12 @@
 package dev.faultline.harness.hunt;
 
+import com.google.common.hash.Hashing;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.NearbyRuns;
+import dev.faultline.harness.run.BuildFingerprint;
 import dev.faultline.harness.run.KeptRun;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSeries;
@@ -51,6 +53,8 @@ public final class Hunt {
 
   /** The number of variations of a finding that are run on each version for a comparison. */
   private static final int BASELINE_RUNS = 10;
+
+  private static final int MAX_REPLACEMENTS = 10;
 
   /**
    * The conditions that end a hunt.
@@ -191,6 +195,37 @@ public final class Hunt {
    */
   public void run(int threads, Shard part, long done, Corpus leads)
       throws IOException, EnvironmentException {
+    run(threads, part, done, limits.runs(), leads);
+  }
+
+  /**
+   * Adds a few runs beyond the limit on their number, while the hunt has neither a finding nor the
+   * evidence to pass. Otherwise a short hunt of a correct system could fail by chance.
+   */
+  public void replaceInconclusiveRuns(HuntFile hunt) throws IOException, EnvironmentException {
+    HuntRecord record = hunt.record();
+    while (hunt.part().whole()
+        && !end.isDone()
+        && record.findings().isEmpty()
+        && record.evidenceGap(given).isPresent()
+        && record.totals().last() - limits.runs() < MAX_REPLACEMENTS) {
+      long done = record.totals().last();
+      run(1, Shard.WHOLE, done, done + 1, hunt.leads());
+    }
+  }
+
+  /** Returns a checksum of the build and of the options, which may come from files. */
+  public String fingerprint() throws IOException {
+    Scenario first =
+        Scenario.resolve(
+            given.overlaidWith(GivenOptions.ofOptions(generator.draw(seed.fork("run 1")))));
+    return Hashing.sha256()
+        .hashUnencodedChars(first.toYaml() + BuildFingerprint.of(List.of(first)))
+        .toString();
+  }
+
+  private void run(int threads, Shard part, long done, long last, Corpus leads)
+      throws IOException, EnvironmentException {
     // Unmodified servers need the JVM to themselves, so their runs never overlap, and each is
     // planned after the previous one has finished.
     boolean alone = RunSetup.askSimulator(Scenario.resolve(given), Simulator::runsPrograms);
@@ -206,7 +241,7 @@ public final class Hunt {
           @Override
           public Optional<Callable<Optional<HuntedRun>>> next() {
             long number = next;
-            if (number > limits.runs() || end.isDone()) {
+            if (number > last || end.isDone()) {
               return Optional.empty();
             }
             next = Corpus.next(number, part);

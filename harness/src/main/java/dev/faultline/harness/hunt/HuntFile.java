@@ -153,4 +153,9 @@ public record HuntFile(
             record,
             leads));
   }
+
+  /** Returns this hunt without its results, so that it begins again at its first run. */
+  public HuntFile restarted() {
+    return new HuntFile(seed, scenario, options, excluded, part, new HuntRecord(), new Corpus());
+  }
 }

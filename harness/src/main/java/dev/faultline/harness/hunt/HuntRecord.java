@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.Nearness;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,6 +19,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,8 @@ public final class HuntRecord {
    * @param operations the number of client operations
    * @param simulatedMillis the total simulated time
    * @param broken the number of runs with a violation that is not accepted
-   * @param undecided the number of runs with an unknown verdict
+   * @param undecided the number of runs with an unknown verdict, other than {@linkplain
+   *     HuntEvidence#weak weak} ones
    */
   public record Totals(
       long huntedMillis,
@@ -54,7 +57,7 @@ public final class HuntRecord {
           run.run().history().size() / 2,
           run.run().virtualNanos() / 1_000_000,
           run.hasOpenViolation() ? 1 : 0,
-          verdict instanceof Verdict.Unknown ? 1 : 0);
+          verdict instanceof Verdict.Unknown && !run.run().foundNothing() ? 1 : 0);
     }
 
     /** Merges two totals. The elapsed time is the maximum, because shards run in parallel. */
@@ -88,6 +91,16 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private Map<String, Long> accepted = new TreeMap<>();
 
+  /** Null before the first run, and in hunts that older releases stored. */
+  @JsonProperty(value = "evidence", isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private @Nullable HuntEvidence tested;
+
+  /** The {@linkplain Hunt#fingerprint fingerprint}; null after a merge, and from older releases. */
+  @JsonProperty(value = "fingerprint", isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private @Nullable String fingerprint;
+
   private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */
@@ -120,6 +133,7 @@ public final class HuntRecord {
    */
   public boolean add(HuntedRun run) throws IOException {
     totals = totals.and(Totals.of(run));
+    tested = evidence().and(HuntEvidence.of(run));
     counted = exercised().and(run.exercised());
     run.run()
         .moments()
@@ -127,7 +141,7 @@ public final class HuntRecord {
     run.run()
         .nearest()
         .forEach((what, own) -> nearest.merge(what, own.nearness(), Nearness::nearer));
-    if (run.run().verdict() instanceof Verdict.Valid) {
+    if (run.run().foundNothing()) {
       if (run.isFresh()) {
         figures.add(run.run().figures());
       }
@@ -163,6 +177,7 @@ public final class HuntRecord {
   /** Adds the results of another shard of the same hunt. */
   void add(HuntRecord other) {
     totals = totals.and(other.totals);
+    tested = other.tested == null ? tested : evidence().and(other.tested);
     counted = other.counted == null ? counted : exercised().and(other.counted);
     figures.add(other.figures);
     other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
@@ -201,6 +216,29 @@ public final class HuntRecord {
   /** Returns the workloads and faults that were tried. Runs of older releases are not counted. */
   public Exercised exercised() {
     return counted == null ? Exercised.NOTHING : counted;
+  }
+
+  /** Returns what the runs have tested. Runs of older releases are not counted. */
+  public HuntEvidence evidence() {
+    return tested == null ? HuntEvidence.NONE : tested;
+  }
+
+  /**
+   * Describes what must still be tested before a hunt with the options {@code given} can pass. A
+   * hunt that an older release stored keeps its verdict.
+   */
+  public Optional<String> evidenceGap(GivenOptions given) {
+    return tested == null && totals.runs() > 0 ? Optional.empty() : evidence().gap(given);
+  }
+
+  /** Returns whether the runs so far are known to have had another fingerprint. */
+  public boolean differsFrom(String current) {
+    return fingerprint != null && !fingerprint.equals(current);
+  }
+
+  /** Records the fingerprint of the runs that follow. */
+  public void recordFingerprint(String current) {
+    fingerprint = current;
   }
 
   /** Returns the number of runs that had each accepted finding, by its identifier. */

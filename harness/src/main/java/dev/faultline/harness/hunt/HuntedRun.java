@@ -5,6 +5,7 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ScenarioKey;
@@ -132,7 +133,7 @@ public record HuntedRun(
         new SimulatedRun(
             first,
             results,
-            run.verdict() instanceof Verdict.Valid ? unknown : run.verdict(),
+            run.foundNothing() ? unknown : run.verdict(),
             run.virtualNanos(),
             run.events(),
             run.moments(),
@@ -183,6 +184,7 @@ public record HuntedRun(
 
   private CheckResult worst() {
     return run.results().stream()
+        .filter(result -> !result.checker().equals(StatsChecker.NAME))
         .filter(result -> result.verdict().getClass() == run.verdict().getClass())
         .filter(
             result -> openKind().stream().allMatch(FindingKind.allIn(List.of(result))::contains))

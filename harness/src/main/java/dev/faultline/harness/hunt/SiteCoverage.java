@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -92,8 +91,7 @@ public final class SiteCoverage {
     if (!run.isFresh() || run.run().sites().isEmpty()) {
       return;
     }
-    Example example =
-        new Example(run.run().verdict() instanceof Verdict.Valid, new LinkedHashMap<>(run.drawn()));
+    Example example = new Example(run.run().foundNothing(), new LinkedHashMap<>(run.drawn()));
     examples.put(run.number(), example);
     for (SiteCount count : run.run().sites()) {
       long most = Collections.max(count.calls().values());

@@ -11,8 +11,6 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.logs.LogsChecker;
-import dev.faultline.checkers.recovery.RecoveryChecker;
 import dev.faultline.checkers.replicas.ReplicaChecker;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,21 +26,6 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
 
   public CheckerSuite(Checker promise, Duration checkTime) {
     this(promise, Checkers.ofEveryRun(), checkTime);
-  }
-
-  /**
-   * Returns the suite for one of a large number of runs, as in a hunt. It omits the {@code stats}
-   * checker, because it does not matter whether each single run did enough to be meaningful.
-   */
-  static CheckerSuite ofMany(Checker promise, Duration checkTime) {
-    return new CheckerSuite(
-        promise,
-        List.of(
-            new AssertionsChecker(),
-            new RecoveryChecker(),
-            new LogsChecker(),
-            new ReplicaChecker()),
-        checkTime);
   }
 
   /**
@@ -124,7 +107,7 @@ public record CheckerSuite(Checker promise, List<Checker> others, Duration check
     }
     return clientDefects.isEmpty()
         ? verdict
-        : verdict.and(Verdict.unknown("a client broke its contract: " + clientDefects.getFirst()));
+        : Verdict.unknown("a client broke its contract: " + clientDefects.getFirst()).and(verdict);
   }
 
   private static String reason(Phase stopped) {

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
@@ -69,9 +68,7 @@ public final class KeptRun {
     Optional<SimulatedRun.Seen> seen =
         SimulatedRun.of(
             request, new SimulatedEnvironment(request, directory.logs(), end).retaining(data), end);
-    if (seen.isEmpty()
-        || seen.get().run().verdict() instanceof Verdict.Valid
-        || !isOfInterest.test(seen.get().run())) {
+    if (seen.isEmpty() || seen.get().run().foundNothing() || !isOfInterest.test(seen.get().run())) {
 
       FileTree.delete(directory.path());
     } else {

@@ -20,12 +20,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The SHA-256 checksums of the files that make up the system under test: its system file, the
@@ -68,7 +70,12 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
       commandWords(request.system(), cluster.options(), cluster)
           .forEach(word -> files.addAll(filesIn(word)));
     } else if (isLocal) {
-      cluster.options().program().map(Path::of).ifPresent(files::add);
+      // A build of the bundled server is a directory of jars.
+      Stream.of(cluster.options().program(), request.scenario().upgrade().target())
+          .flatMap(Optional::stream)
+          .map(name -> Path.of(name).toAbsolutePath())
+          .forEach(build ->
+              files.addAll(Files.isDirectory(build) ? filesIn(build + "/*") : List.of(build)));
     }
     request
         .upgrade()
@@ -123,7 +130,7 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
   }
 
   /** Returns the checksum of {@code file}; empty unless it is a readable regular file. */
-  private static String checksum(Path file) {
+  static String checksum(Path file) {
     try {
       return Files.isRegularFile(file)
           ? MoreFiles.asByteSource(file).hash(Hashing.sha256()).toString()

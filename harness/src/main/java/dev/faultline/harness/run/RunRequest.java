@@ -5,15 +5,18 @@ import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.ClusterFaults;
 import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.RestartSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.system.StartStage;
+import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.fault.StandardFault;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The fully resolved configuration of a run.
@@ -143,5 +147,24 @@ public record RunRequest(
         certificates,
         keep,
         otherWatch);
+  }
+
+  /** Returns the images that the run uses, before and after an upgrade; none outside Docker. */
+  public List<ContainerImage> images() {
+    if (scenario.cluster().kind() != ClusterKind.DOCKER) {
+      return List.of();
+    }
+    return Stream.concat(
+            images(system, scenario.cluster().options()),
+            upgrade.stream().flatMap(next -> images(next.system(), next.options())))
+        .distinct()
+        .toList();
+  }
+
+  private Stream<ContainerImage> images(SystemUnderTest version, SystemOptions options) {
+    return version instanceof ComposedSystem composed
+        ? composed.services(options).values().stream().map(service -> service.image())
+        : scenario.cluster().nodeNames().stream()
+            .flatMap(node -> version.systemOf(node).image(options).stream());
   }
 }

@@ -115,6 +115,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
     Scenario scenario = chosen.scenario();
     BreakableCluster cluster = BreakableCluster.of(scenario, system, loaded, !hasClientsOfOurs);
     LinkBackend links = cluster.links();
+    UnusedBuildError.throwIfUnused(cluster.platform(), scenario.cluster().options());
     List<String> remarks = new ArrayList<>();
     UpgradeSetup upgrades = new UpgradeSetup(cluster);
     Optional<Upgrade> upgrade =

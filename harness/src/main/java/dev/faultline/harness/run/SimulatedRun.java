@@ -9,6 +9,7 @@ import dev.faultline.checkers.assertions.AssertionsChecker.Nearest;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
+import dev.faultline.checkers.stats.StatsChecker;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.cluster.ClusterEvents;
@@ -75,6 +76,19 @@ public record SimulatedRun(
   }
 
   /**
+   * Returns whether the run is VALID, or is UNKNOWN only because it tested too little: a fault had
+   * no effect, or too few operations succeeded. Such a run has nothing to investigate.
+   */
+  public boolean foundNothing() {
+    return verdict instanceof Verdict.Valid
+        || (results.stream().anyMatch(result -> result.verdict().equals(verdict))
+            && results.stream()
+                .allMatch(result ->
+                    result.verdict() instanceof Verdict.Valid
+                        || result.checker().equals(StatsChecker.NAME)));
+  }
+
+  /**
    * Executes {@code request}, which must specify a simulated cluster.
    *
    * @throws EnvironmentException if the cluster does not start
@@ -128,7 +142,7 @@ public record SimulatedRun(
     }
     History history = recorded.build();
     CheckerSuite checkers =
-        CheckerSuite.ofMany(
+        new CheckerSuite(
             inThisThread(request.workload().checker()), request.scenario().checkTime());
     CompletableFuture<List<CheckResult>> judged =
         CompletableFuture.supplyAsync(

@@ -149,7 +149,7 @@ public record ScenarioKey<T>(
         name);
   }
 
-  static <T> T choose(String text, T[] among, Function<T, String> name) {
+  public static <T> T choose(String text, T[] among, Function<T, String> name) {
     List<String> names = Arrays.stream(among).map(name).toList();
     return NearestName.spelled(text, names)
         .map(spelled -> among[names.indexOf(spelled)])

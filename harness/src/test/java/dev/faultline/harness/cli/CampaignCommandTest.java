@@ -112,15 +112,18 @@ class CampaignCommandTest {
 
     CampaignPlan.Planned without = CampaignPlan.of(campaign, options, new Seed(1));
     assertThat(without.cells()).hasSize(1);
-    assertThat(without.withoutUpgrade()).singleElement().asString().startsWith("upgrade");
+    assertThat(without.skipped())
+        .singleElement()
+        .asString()
+        .contains("upgrade.mixed", "--upgrade-to");
 
     options.put(UpgradeSettings.UPGRADE_TO, "/bin/true");
     List<Cell> cells = CampaignPlan.of(campaign, options, new Seed(1)).cells();
     assertThat(cells).hasSize(2);
-    assertThat(cells.getFirst().options())
+    assertThat(cells.get(1).options())
         .containsEntry("program", "/bin/true")
         .doesNotContainKey("upgrade-to");
-    assertThat(cells.getLast().options())
+    assertThat(cells.getFirst().options())
         .containsEntry("program", "/bin/false")
         .containsEntry("upgrade-to", "/bin/true");
   }
@@ -157,7 +160,9 @@ class CampaignCommandTest {
             whole.budgetNanos(),
             whole.shard(),
             cells,
-            whole.accepted())
+            whole.accepted(),
+            whole.skipped(),
+            whole.inputs())
         .write(first.directory().json());
 
     Kept resumed = campaign("out", "--resume");
@@ -205,7 +210,7 @@ class CampaignCommandTest {
     Ran ran = start("known", "--deviation", "leader-local-read");
 
     assertThat(ran.err())
-        .contains("skipped, because their systems do not have this deviation: paxos");
+        .contains("skipped configuration paxos: the system does not have this deviation");
     Campaign campaign = CampaignDirectory.open(directory.resolve("known")).campaign();
     assertThat(campaign.name()).isEqualTo("vor der Übergabe");
     assertThat(campaign.cells())

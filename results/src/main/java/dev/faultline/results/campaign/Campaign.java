@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  *     killed
  * @param accepted the reason for each accepted finding, by its {@linkplain Identity#shortName short
  *     name}; omitted from the file if empty
+ * @param skipped describes the configurations of the file that have no cells, and why
+ * @param inputs null for a merged campaign, and for one that an earlier release stored
  */
 public record Campaign(
     int version,
@@ -47,13 +50,28 @@ public record Campaign(
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
-        Map<String, String> accepted) {
+        Map<String, String> accepted,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(Include.NON_EMPTY)
+        List<String> skipped,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
+        @Nullable Inputs inputs) {
+
+  /**
+   * Checksums of what a campaign tests.
+   *
+   * @param runs of its configurations and their options, before a time limit shortened them
+   * @param build of the programs and images
+   */
+  public record Inputs(String runs, String build) {}
 
   /** The version of the format that this class reads and writes. */
   public static final int VERSION = 1;
 
   public Campaign {
     cells = List.copyOf(cells);
+    skipped = List.copyOf(skipped);
     accepted = Collections.unmodifiableMap(new LinkedHashMap<>(accepted));
   }
 
@@ -101,7 +119,19 @@ public record Campaign(
       List<Cell> ownCells,
       Map<String, String> newAccepted) {
     return new Campaign(
-        version, name, seed, faultline, label, started, end, budget, shard, ownCells, newAccepted);
+        version,
+        name,
+        seed,
+        faultline,
+        label,
+        started,
+        end,
+        budget,
+        shard,
+        ownCells,
+        newAccepted,
+        skipped,
+        inputs);
   }
 
   boolean accepts(Identity finding) {
@@ -133,9 +163,20 @@ public record Campaign(
         && findings.stream().allMatch(this::accepts);
   }
 
+  /** Returns the configurations of this shard that have had no run. */
+  List<String> untested() {
+    Set<String> untested = new LinkedHashSet<>();
+    shardCells().forEach(cell -> untested.add(cell.place()));
+    cells.stream()
+        .filter(cell -> cell.outcome() != null)
+        .map(Cell::place)
+        .forEach(untested::remove);
+    return List.copyOf(untested);
+  }
+
   /**
    * Returns the combined exit code of all runs. Runs with only accepted findings count as passed. A
-   * campaign that is unfinished, or has completed no runs, is UNKNOWN at best.
+   * campaign that is unfinished, or has not run every configuration, is UNKNOWN at best.
    */
   public ExitCode exitCode() {
     List<ExitCode> codes = new ArrayList<>();
@@ -145,7 +186,7 @@ public record Campaign(
         codes.add(accepts(cell) ? ExitCode.VALID : ExitCode.ofStatus(outcome.exitCode()));
       }
     }
-    if (ended == null || codes.isEmpty()) {
+    if (ended == null || codes.isEmpty() || !untested().isEmpty()) {
       codes.add(ExitCode.UNKNOWN);
     }
     return ExitCode.worst(codes);

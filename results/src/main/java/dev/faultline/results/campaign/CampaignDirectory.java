@@ -1,22 +1,19 @@
 package dev.faultline.results.campaign;
 
+import dev.faultline.results.LockFile;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /**
  * The directory of one campaign, {@code <base>/<time>-<name>/}. It contains {@code campaign.json},
@@ -87,14 +84,29 @@ public record CampaignDirectory(Path path) {
     return new Kept(new CampaignDirectory(directory), Campaign.read(directory.resolve(JSON)));
   }
 
+  /** Returns the campaigns in {@code base}, oldest first. Fails if one cannot be read. */
   public static List<Kept> all(Path base) throws IOException {
+    return all(
+        base,
+        damaged -> {
+          throw damaged;
+        });
+  }
+
+  /** Returns the readable campaigns in {@code base}, and reports the others to {@code damaged}. */
+  public static List<Kept> all(Path base, Consumer<StoredResultsException> damaged)
+      throws IOException {
     List<Kept> campaigns = new ArrayList<>();
     if (Files.isDirectory(base)) {
       try (DirectoryStream<Path> entries = Files.newDirectoryStream(base)) {
         for (Path entry : entries) {
           // An archive may have replaced the link with a copy of its target.
           if (!entry.endsWith(RunDirectory.LATEST) && Files.isRegularFile(entry.resolve(JSON))) {
-            campaigns.add(read(entry));
+            try {
+              campaigns.add(read(entry));
+            } catch (StoredResultsException e) {
+              damaged.accept(e);
+            }
           }
         }
       }
@@ -107,10 +119,11 @@ public record CampaignDirectory(Path path) {
 
   /**
    * Returns the campaigns in {@code base} that {@code campaign} can be compared with, oldest first.
-   * They have the same name, started earlier, and are either unsharded or the same shard.
+   * They have the same name, started earlier, and are either unsharded or the same shard. Damaged
+   * ones are left out.
    */
   public static List<Kept> before(Campaign campaign, Path base) throws IOException {
-    return before(campaign, all(base));
+    return before(campaign, all(base, unused -> {}));
   }
 
   /**
@@ -151,18 +164,6 @@ public record CampaignDirectory(Path path) {
    * Returns empty if the lock is already held.
    */
   public Optional<Closeable> hold() throws IOException {
-    FileChannel channel =
-        FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    @Nullable FileLock lock;
-    try {
-      lock = channel.tryLock();
-    } catch (OverlappingFileLockException unused) {
-      lock = null; // Another thread of this JVM holds the lock.
-    }
-    if (lock == null) {
-      channel.close();
-      return Optional.empty();
-    }
-    return Optional.of(channel);
+    return LockFile.tryLock(path.resolve(LOCK));
   }
 }

@@ -56,10 +56,13 @@ public record CampaignMerge(List<Kept> parts) {
             first.budgetNanos(),
             Shard.WHOLE,
             IntStream.range(0, first.cells().size()).mapToObj(this::merged).toList(),
-            accepted());
+            accepted(),
+            first.skipped(),
+            null);
     CampaignDirectory directory = CampaignDirectory.create(base, campaign);
     for (Kept part : parts) {
-      for (RunOutcome outcome : part.campaign().outcomes()) {
+      for (RunOutcome outcome :
+          part.campaign().cells().stream().flatMap(cell -> cell.attempts().stream()).toList()) {
         copy(part.directory().path(), outcome.directory(), directory.path());
       }
     }

@@ -112,6 +112,7 @@ final class CampaignPage {
     }
     fact(CampaignText.missing(campaign), "unsure");
     fact(CampaignText.neverReached(campaign), "unsure");
+    CampaignText.notes(campaign).forEach(note -> fact(note, "unsure"));
     String tested = CampaignText.tested(campaign);
     fact(tested.isEmpty() ? "" : "tested: " + tested, "");
     int earlier = comparison.campaigns().size() - 1;

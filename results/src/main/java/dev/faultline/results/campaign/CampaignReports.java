@@ -70,7 +70,9 @@ public final class CampaignReports {
                 "not seen", name + " is accepted (" + why + "), but no stored campaign has it"));
     CampaignText.undecided(campaign)
         .forEach((why, runs) -> screen.text("unknown", NumberText.count(runs, "run") + ": " + why));
+    screen.text("replaced", CampaignText.replaced(campaign));
     screen.text("skipped", CampaignText.missing(campaign));
+    campaign.skipped().forEach(group -> screen.text("skipped", group));
     screen.text("assertions", CampaignText.neverReached(campaign));
     screen.text("label", Objects.requireNonNullElse(campaign.label(), ""));
     int earlier = comparison.campaigns().size() - 1;
@@ -129,6 +131,7 @@ public final class CampaignReports {
     String missing = CampaignText.missing(campaign);
     document.paragraph(
         "Runs: " + CampaignText.runs(campaign) + (missing.isEmpty() ? "." : "; " + missing + "."));
+    CampaignText.notes(campaign).forEach(document::paragraph);
     String untested = CampaignText.neverReached(campaign);
     if (!untested.isEmpty()) {
       document.paragraph("Assertions " + untested);

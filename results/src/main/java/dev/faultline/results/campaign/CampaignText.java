@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The descriptions of a campaign and its findings that terminal, Markdown and HTML reports share.
@@ -98,7 +99,11 @@ public final class CampaignText {
     if (tally.undecided() > 0) {
       parts.add(tally.undecided() + (tally.undecided() == 1 ? " was" : " were") + " inconclusive");
     }
-    return ScreenText.listed(parts);
+    int untested = campaign.ended() == null ? 0 : campaign.untested().size();
+    return ScreenText.listed(parts)
+        + (untested == 0
+            ? ""
+            : ", but " + NumberText.count(untested, "configuration") + " never ran");
   }
 
   /** Describes how many runs did not start, and why. Returns an empty string if all did. */
@@ -110,6 +115,25 @@ public final class CampaignText {
     }
     return "%s of %s did not start: %s"
         .formatted(NumberText.count(left), NumberText.count(cells.size(), "run"), whyNot(campaign));
+  }
+
+  /** Describes the inconclusive runs that were replaced. Returns an empty string if none was. */
+  static String replaced(Campaign campaign) {
+    List<RunOutcome> replaced =
+        campaign.cells().stream().flatMap(cell -> cell.replaced().stream()).toList();
+    return replaced.isEmpty()
+        ? ""
+        : NumberText.count(replaced.size(), "inconclusive run")
+            + " got another seed; the first: "
+            + replaced.getFirst().sentence();
+  }
+
+  /** Returns sentences about the skipped configurations and the replaced runs, for reports. */
+  static List<String> notes(Campaign campaign) {
+    return Stream.concat(
+            campaign.skipped().stream().map(group -> "Skipped " + group),
+            Stream.of(replaced(campaign)).filter(text -> !text.isEmpty()))
+        .toList();
   }
 
   /**
@@ -211,7 +235,8 @@ public final class CampaignText {
             configurations(finding.places()));
   }
 
-  private static String configurations(List<String> all) {
+  /** Names the first few of {@code all} configurations, and counts the others. */
+  public static String configurations(List<String> all) {
     int more = all.size() - MAX_CONFIGURATIONS;
     return (all.size() == 1 ? "configuration " : "configurations ")
         + (more <= 1

@@ -1,11 +1,19 @@
 package dev.faultline.results.campaign;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonInclude.Include;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import java.lang.module.ModuleDescriptor.Version;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param repetition the number of this run within the configuration, from 1
  * @param options the scenario, as command-line options without the leading dashes
  * @param expectedNanos the estimated duration, which is used to balance shards
+ * @param replaced the inconclusive attempts with other seeds that preceded the outcome
  */
 public record Cell(
     String place,
@@ -28,11 +37,16 @@ public record Cell(
     String workload,
     List<String> faults,
     long expectedNanos,
-    @Nullable RunOutcome outcome) {
+    @Nullable RunOutcome outcome,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(Include.NON_EMPTY)
+        List<RunOutcome> replaced) {
 
   public Cell {
     options = Collections.unmodifiableMap(new LinkedHashMap<>(options));
     faults = List.copyOf(faults);
+    replaced = List.copyOf(replaced);
   }
 
   /** Returns a name that is unique within the campaign. */
@@ -57,6 +71,33 @@ public record Cell(
     return copy(otherOptions, otherExpectedNanos, null);
   }
 
+  /**
+   * Returns a copy that is to run with {@code nextSeed}, because {@code attempt} proved nothing.
+   */
+  public Cell replacing(RunOutcome attempt, String nextSeed) {
+    List<RunOutcome> attempts = new ArrayList<>(replaced);
+    attempts.add(attempt);
+    return new Cell(
+        place,
+        repetition,
+        nextSeed,
+        options,
+        system,
+        deviation,
+        cluster,
+        nodes,
+        workload,
+        faults,
+        expectedNanos,
+        null,
+        attempts);
+  }
+
+  /** Returns the replaced attempts, followed by the outcome if there is one. */
+  public List<RunOutcome> attempts() {
+    return Stream.concat(replaced.stream(), Stream.ofNullable(outcome)).toList();
+  }
+
   private Cell copy(Map<String, String> newOptions, long nanos, @Nullable RunOutcome ended) {
     return new Cell(
         place,
@@ -70,7 +111,8 @@ public record Cell(
         workload,
         faults,
         nanos,
-        ended);
+        ended,
+        replaced);
   }
 
   /**

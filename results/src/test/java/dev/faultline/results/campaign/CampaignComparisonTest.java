@@ -231,7 +231,8 @@ class CampaignComparisonTest {
             was.directory(),
             was.again(),
             was.screen(),
-            was.assertions()));
+            was.assertions()),
+        List.of());
   }
 
   @Test
@@ -333,7 +334,8 @@ class CampaignComparisonTest {
         "register",
         List.of(faults.split(", ")),
         1,
-        outcome);
+        outcome,
+        List.of());
   }
 
   private static Cell cell(String place, RunOutcome outcome) {
@@ -360,7 +362,9 @@ class CampaignComparisonTest {
             null,
             campaign.shard(),
             cells,
-            Map.of()));
+            Map.of(),
+            List.of(),
+            null));
   }
 
   private static CampaignFinding only(Kept... campaigns) {

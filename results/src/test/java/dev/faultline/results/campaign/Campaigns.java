@@ -44,7 +44,9 @@ public final class Campaigns {
             null,
             Shard.WHOLE,
             cells,
-            Map.of()));
+            Map.of(),
+            List.of(),
+            null));
   }
 
   /** Returns {@code kept}, of whose findings these are accepted. */
@@ -69,7 +71,8 @@ public final class Campaigns {
         "register",
         List.of("partition"),
         Duration.ofSeconds(seconds).toNanos(),
-        outcome);
+        outcome,
+        List.of());
   }
 
   public static RunOutcome passed() {

@@ -43,7 +43,7 @@ final class FileSchemas {
           "default": 1
         },
         "matrix": {
-          "description": "Scenario keys with a list of values each; every combination is run. It may also be a list of such mappings, each with an optional `name` and `seeds`.",
+          "description": "Scenario keys with a list of values each; every combination is run. It may also be a list of such mappings, each of which may have a `name`, `seeds`, and `optional: true` to skip it where it cannot run.",
           "anyOf": [{"$ref": "#/definitions/part"}, {"type": "array", "items": {"$ref": "#/definitions/part"}}]
         }
       }
@@ -75,6 +75,7 @@ final class FileSchemas {
             """));
     ObjectNode part = addScenarioKeys(definitions.putObject("part"), "choices");
     part.remove("seed");
+    part.putObject("optional").put("type", "boolean");
     part.putObject("seeds").put("$ref", "#/definitions/seeds");
     return rejectUnknownKeys(schema);
   }

@@ -1,0 +1,87 @@
+package dev.faultline.harness.campaign;
+
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.nemeses.plan.HumanDuration;
+import dev.faultline.results.campaign.Cell;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Estimates how long the runs of a campaign take, and shortens them to fit a time limit. */
+public final class CampaignTime {
+
+  /**
+   * The minimum duration of a shortened run. Shorter runs leave no time for faults and recovery.
+   */
+  private static final Duration MIN_DURATION = Duration.ofSeconds(10);
+
+  /**
+   * The share of the time for the first run of every configuration. The rest absorbs errors of the
+   * estimates, and runs that are replaced.
+   */
+  private static final double FIRST_ROUND_SHARE = 0.8;
+
+  private CampaignTime() {}
+
+  /** Returns the first run of each configuration. */
+  static List<Cell> firstRound(List<Cell> cells) {
+    return cells.stream().filter(cell -> cell.repetition() == 1).toList();
+  }
+
+  /** Estimates the time that one run of each configuration takes, one after another. */
+  public static Duration ofFirstRound(List<Cell> cells) {
+    return Duration.ofNanos(firstRound(cells).stream().mapToLong(Cell::expectedNanos).sum());
+  }
+
+  /**
+   * Estimates the real time that a run takes, including startup, healing, final reads and checking.
+   */
+  static Duration expected(ClusterKind kind, Duration duration) {
+    return switch (kind) {
+      case PROCESS -> duration.plusSeconds(15);
+      case DOCKER, SSH, EXISTING -> duration.plusSeconds(30);
+      case SIMULATED -> duration.dividedBy(10).plusSeconds(1);
+    };
+  }
+
+  /**
+   * Returns {@code cells} with their durations scaled down to fit into {@code time}, as far as
+   * possible. No run is shortened to less than ten seconds.
+   */
+  public static List<Cell> shortened(List<Cell> cells, Duration time) {
+    long all = cells.stream().mapToLong(Cell::expectedNanos).sum();
+    double factor = (double) time.toNanos() / Math.max(1, all);
+    if (factor >= 1) {
+      return cells;
+    }
+    // Starting and checking a run do not get shorter.
+    long overhead =
+        firstRound(cells).stream()
+            .mapToLong(cell ->
+                expected(CampaignRunner.scenario(cell).cluster().kind(), Duration.ZERO).toNanos())
+            .sum();
+    factor =
+        Math.min(
+            factor,
+            (time.toNanos() * FIRST_ROUND_SHARE - overhead)
+                / Math.max(1, ofFirstRound(cells).toNanos() - overhead));
+    List<Cell> shorter = new ArrayList<>();
+    for (Cell cell : cells) {
+      Map<String, String> options = new LinkedHashMap<>(cell.options());
+      Scenario scenario = CampaignRunner.scenario(cell);
+      Duration planned = scenario.load().duration();
+      Duration scaled = Duration.ofSeconds(Math.round(planned.toSeconds() * factor));
+      Duration duration = scaled.compareTo(MIN_DURATION) < 0 ? MIN_DURATION : scaled;
+      if (duration.compareTo(planned) < 0) {
+        options.put(LoadSettings.DURATION.word(), HumanDuration.format(duration));
+      }
+      Duration least = duration.compareTo(planned) < 0 ? duration : planned;
+      shorter.add(cell.with(options, expected(scenario.cluster().kind(), least).toNanos()));
+    }
+    return shorter;
+  }
+}

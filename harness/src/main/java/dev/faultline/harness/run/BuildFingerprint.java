@@ -1,0 +1,76 @@
+package dev.faultline.harness.run;
+
+import com.google.common.base.Splitter;
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.docker.Engine;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.ContainerImage;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * Identifies the code that a series of runs executes, so that the series is resumed only with the
+ * same code. It covers the {@link ProgramChecksums}, container images, test commands, the plan
+ * file, and Faultline's own jars, which contain the bundled server. Programs on other hosts are not
+ * covered.
+ */
+public final class BuildFingerprint {
+
+  private BuildFingerprint() {}
+
+  /** Returns a checksum of what {@code scenarios} would execute now. May contact Docker. */
+  public static String of(Collection<Scenario> scenarios) throws IOException {
+    SortedSet<String> checksums = new TreeSet<>();
+    SortedSet<Path> files = new TreeSet<>();
+    Splitter.on(File.pathSeparatorChar)
+        .splitToStream(System.getProperty("java.class.path"))
+        .map(Path::of)
+        .filter(entry -> String.valueOf(entry.getFileName()).startsWith("faultline-"))
+        .forEach(files::add);
+    Set<List<Object>> seen = new LinkedHashSet<>();
+    for (Scenario scenario : scenarios) {
+      scenario.faults().plan().ifPresent(files::add);
+      scenario.system().roles().ifPresent(roles -> files.addAll(roles.includedFiles()));
+      Optional<Path> commands = scenario.load().commands();
+      if (commands.isPresent()) {
+        files.addAll(MoreFiles.listFiles(commands.get()));
+      }
+      if (seen.add(List.of(scenario.cluster(), scenario.upgrade()))) {
+        try (RunSetup setup = RunSetup.of(scenario)) {
+          ProgramChecksums.of(setup.request())
+              .byFile()
+              .forEach((file, sum) -> checksums.add(sum + " " + Path.of(file).getFileName()));
+          checksums.addAll(imageIds(setup.request()));
+        }
+      }
+    }
+    files.forEach(file -> checksums.add(ProgramChecksums.checksum(file)));
+    checksums.remove(""); // A directory, such as a cache that a test command has created.
+    return Hashing.sha256().hashUnencodedChars(checksums.toString()).toString();
+  }
+
+  /** Leaves out Faultline's own images, which the first run may build from the same sources. */
+  private static List<String> imageIds(RunRequest request) {
+    List<ContainerImage> images =
+        request.images().stream().filter(image -> image.recipe().isEmpty()).toList();
+    if (images.isEmpty()) {
+      return List.of();
+    }
+    try {
+      Engine engine = Engine.connect();
+      return images.stream().flatMap(image -> engine.imageId(image.reference()).stream()).toList();
+    } catch (EnvironmentException unused) {
+      return List.of(); // The runs report that there is no engine.
+    }
+  }
+}

@@ -1,0 +1,228 @@
+package dev.faultline.harness.cli;
+
+import static dev.faultline.harness.cli.CommandLineFixture.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.campaign.CampaignFile;
+import dev.faultline.harness.campaign.CampaignPlan;
+import dev.faultline.harness.campaign.CampaignTime;
+import dev.faultline.harness.cli.CommandLineFixture.Ran;
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.PlanJson;
+import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.LockFile;
+import dev.faultline.results.campaign.CampaignDirectory;
+import dev.faultline.results.campaign.CampaignDirectory.Kept;
+import dev.faultline.results.campaign.Cell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.jar.JarEntry;
+import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A command exits with 0 only if it has tested the build and the faults that were asked for. */
+class UntestedBuildTest {
+
+  private static final String SMALL =
+      "cluster: simulated\nnodes: 3\nrate: 50\nduration: 2s\nfaults: none\n";
+  private static final String HUNT =
+      "hunt --seed=1 --nodes=3 --workload=register --rate=50 --duration=2s --runs=1 ";
+
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @CsvSource({
+    "run --cluster=simulated --program=/bin/true, cannot run another build",
+    "run --cluster=docker --program=/bin/true, name the build with --image",
+    "run --image=store:2, name the build with --program",
+    "run --cluster=existing --endpoints=127.0.0.1:1 --program=/bin/true, already running",
+    "hunt --program=/bin/true, cannot run another build",
+    "hunt --image=store:2, hunts cannot run --image",
+    "'compare --systems=raft,paxos --cluster=simulated --program=/bin/true', cannot run another build",
+    "campaign nightly --cluster=simulated --program=/bin/true, cannot run another build"
+  })
+  void aBuildThatWouldNotRunIsRefused(String command, String message) {
+    Ran ran = start(command);
+
+    assertThat(ran.status()).isEqualTo(254);
+    assertThat(ran.err()).containsIgnoringWhitespaces(message);
+  }
+
+  @Test
+  void aReleaseCampaignCountsOnlyEntriesThatRunTheProgram() throws IOException {
+    CampaignPlan.Planned plan =
+        CampaignPlan.of(
+            CampaignFile.read("release").withSeeds(1),
+            Map.of(ClusterSettings.PROGRAM, directory.toString()),
+            new Seed(1));
+
+    assertThat(plan.cells()).extracting(Cell::cluster).containsOnly("process");
+    assertThat(String.join("\n", plan.skipped())).contains("containers.", "simulated.");
+  }
+
+  @Test
+  void anOptionalEntryThatCannotRunIsNamedInTheResult() throws IOException {
+    String matrix = "matrix: [{name: plain}, {name: secure, tls: true, optional: %s}]";
+    assertThat(campaign(SMALL + matrix.formatted(false), "").status()).isEqualTo(254);
+
+    Ran ran = campaign(SMALL + matrix.formatted(true), "");
+
+    assertThat(ran.status()).as(ran.err()).isZero();
+    assertThat(ran.out()).containsPattern("skipped +configuration secure");
+    assertThat(last().directory().summaryMarkdown())
+        .content()
+        .contains("Skipped configuration secure");
+  }
+
+  @Test
+  void aConfigurationThatNeverRanForbidsValid() throws IOException {
+    Ran ran = campaign(SMALL + "matrix: {workload: [register, set]}", "--time-limit=1ms");
+
+    assertThat(ran.status()).isEqualTo(2);
+    assertThat(ran.err()).containsIgnoringWhitespaces("more than the time limit");
+    assertThat(ran.out()).startsWith("UNKNOWN").contains("1 configuration never ran");
+    assertThat(campaign(SMALL + "seeds: 2", "--time-limit=1ms").status()).isZero();
+  }
+
+  @Test
+  void theFirstRoundIsShortenedEnoughToFit() throws IOException {
+    List<Cell> cells =
+        CampaignPlan.of(CampaignFile.read("release").withSeeds(1), Map.of(), new Seed(1)).cells();
+    Duration limit = Duration.ofMinutes(40);
+
+    assertThat(CampaignTime.ofFirstRound(CampaignTime.shortened(cells, limit)))
+        .isBetween(limit.dividedBy(2), limit);
+    assertThat(cells.subList(0, 3)).extracting(Cell::cluster).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void inconclusiveRunsAreReplacedABoundedNumberOfTimes() throws IOException {
+    Ran ran = campaign(SMALL, "--plan=" + lateFault());
+
+    assertThat(ran.status()).as(ran.err()).isEqualTo(2);
+    assertThat(ran.out()).contains("3 inconclusive runs got another seed");
+    assertThat(last().campaign().cells().getFirst().attempts()).hasSize(4);
+
+    campaign(SMALL + "seeds: [5]", "--plan=" + lateFault());
+    assertThat(last().campaign().cells().getFirst().attempts()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--label=B, another label",
+    "--rate=60, other configurations or options",
+    "--duration=3s, other configurations or options",
+    "--deviation=leader-local-read, other configurations or options"
+  })
+  void aCampaignIsNotResumedWithOtherOptions(String option, String reason) throws IOException {
+    campaign(SMALL, "--label=A");
+    Kept first = interrupted();
+
+    assertThat(campaign(SMALL, "--resume " + option).err()).containsIgnoringWhitespaces(reason);
+    assertThat(last().directory()).isNotEqualTo(first.directory());
+  }
+
+  @Test
+  void aSeriesIsResumedOnlyWithTheSameBuild() throws IOException {
+    String plugin = "--plugin=" + jar("one");
+    campaign(SMALL, plugin);
+    Kept first = interrupted();
+    start(HUNT + "--faults=none " + plugin);
+    campaign(SMALL, "--resume " + plugin);
+    assertThat(last().directory()).isEqualTo(first.directory());
+    assertThat(start("hunt --resume --runs=2").err()).doesNotContain("has changed");
+
+    interrupted();
+    jar("two");
+
+    assertThat(campaign(SMALL, "--resume " + plugin).err()).contains("another build");
+    Ran hunt = start("hunt --resume --runs=1");
+    assertThat(hunt.err()).contains("has changed");
+    assertThat(hunt.out()).contains("no violation found in 1 run");
+  }
+
+  @Test
+  void aDamagedEarlierCampaignIsIgnoredWithANote() throws IOException {
+    campaign(SMALL, "");
+    Files.writeString(last().directory().json(), "{\"version\": 1, \"na");
+
+    Ran ran = campaign(SMALL, "--resume --keep=1");
+
+    assertThat(ran.status()).as(ran.err()).isZero();
+    assertThat(ran.err()).contains("ignoring an earlier campaign");
+  }
+
+  @Test
+  void aHuntWhoseFaultNeverHappensIsUnknown() throws IOException {
+    Ran ran = start(HUNT + "--plan=" + lateFault());
+
+    assertThat(ran.status()).as(ran.out() + ran.err()).isEqualTo(2);
+    assertThat(ran.out()).contains("11 runs did not count", "UNKNOWN  no run was conclusive");
+  }
+
+  @Test
+  void twoHuntsCannotShareADirectory() throws IOException {
+    try (var unused = LockFile.tryLock(directory.resolve(".hunt.lock")).orElseThrow()) {
+      Ran ran = start(HUNT);
+
+      assertThat(ran.status()).isEqualTo(4);
+      assertThat(ran.err()).contains("another hunt is running");
+    }
+  }
+
+  /** Writes a plan whose only fault is due after the run has ended. */
+  private Path lateFault() throws IOException {
+    FaultStep step =
+        new FaultStep(
+            "f1",
+            new Trigger.At(Duration.ofHours(1)),
+            Duration.ofSeconds(1),
+            new Fault(StandardFault.KILL, Target.ALL, List.of()));
+    return Files.writeString(
+        directory.resolve("plan.json"), new PlanJson().write(new FaultPlan(List.of(step))));
+  }
+
+  private Path jar(String entry) throws IOException {
+    Path jar = directory.resolve("plugin.jar");
+    try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(jar))) {
+      out.putNextEntry(new JarEntry(entry));
+    }
+    return jar;
+  }
+
+  /** Marks the last campaign as unfinished. */
+  private Kept interrupted() throws IOException {
+    Kept last = last();
+    last.campaign().endedAt(null).write(last.directory().json());
+    return last;
+  }
+
+  private Kept last() throws IOException {
+    return CampaignDirectory.all(directory).getLast();
+  }
+
+  private Ran campaign(String text, String options) throws IOException {
+    return start(
+        "campaign "
+            + Files.writeString(directory.resolve("small.yaml"), text)
+            + " --seed=1 "
+            + options);
+  }
+
+  private Ran start(String command) {
+    return run((command + " --out=" + directory).split(" +", -1));
+  }
+}
