@@ -36,6 +36,10 @@
       <groupId>dev.faultline</groupId>
       <artifactId>faultline-nemeses</artifactId>
     </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
+    </dependency>
   </dependencies>
 
   <build>
