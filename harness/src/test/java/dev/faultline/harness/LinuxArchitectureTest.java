@@ -5,6 +5,7 @@ import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
@@ -12,6 +13,7 @@ import com.tngtech.archunit.lang.ArchRule;
 @AnalyzeClasses(
     packages = LinuxArchitectureTest.LINUX,
     importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("nightly")
 class LinuxArchitectureTest {
 
   static final String LINUX = "dev.faultline.harness.linux";

@@ -9,9 +9,11 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random numbers in random histories: every pair of operations is compared. */
+@Tag("nightly")
 class AscentTest {
 
   private static final int HISTORIES = 20_000;

@@ -11,11 +11,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Small random histories of one lock, judged by trying every moment at which it can have changed.
  */
+@Tag("nightly")
 class LockOracleTest {
 
   private static final int HISTORIES = 20_000;

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class EdnLinesTest {
             """);
   }
 
+  @Tag("nightly")
   @Test
   void randomEventsComeBack() throws IOException {
     Random random = new Random(1);

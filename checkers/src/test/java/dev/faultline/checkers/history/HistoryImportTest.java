@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -248,6 +249,7 @@ class HistoryImportTest {
         .hasMessageContaining("h:2:23: unknown type :invke; it must be :invoke");
   }
 
+  @Tag("nightly")
   @Test
   void theLastLineOfALogThatIsCutOffMayHaveBeenLonger() throws IOException {
     StringBuilder log = new StringBuilder();

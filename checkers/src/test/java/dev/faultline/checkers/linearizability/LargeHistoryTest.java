@@ -48,6 +48,7 @@ class LargeHistoryTest {
   @TempDir Path directory;
 
   /** Whatever is wrong with a history, and wherever, is told in the same words. */
+  @Tag("nightly")
   @Test
   void isJudgedLikeTheWhole() throws IOException {
     Random random = new Random(1);

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +39,7 @@ class OracleTest {
   private final Model<?> model = Models.named("cas-register").orElseThrow();
   private final LinearizabilityChecker checker = new LinearizabilityChecker(model);
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4})
   void agreesOnSmallHistories(long seed) {

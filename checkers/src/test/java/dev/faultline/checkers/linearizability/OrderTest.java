@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -112,6 +113,7 @@ class OrderTest {
   }
 
   /** Where a search would not come to an end. */
+  @Tag("nightly")
   @Test
   void ofALongHistoryIsMadeWithoutSearch() {
     for (String name : List.of("queue", "mutex", "set", "register")) {

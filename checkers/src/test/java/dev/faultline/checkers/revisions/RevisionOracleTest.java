@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -53,6 +54,7 @@ class RevisionOracleTest {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void longLivedWatchesAreJudgedInSegmentsAsTheyWouldBeWhole(boolean everyWriteAnswered) {

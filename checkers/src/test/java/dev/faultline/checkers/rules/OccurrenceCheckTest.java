@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,6 +104,7 @@ class OccurrenceCheckTest {
     EventType outcome = EventType.INFO;
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"exactly", "at least", "at most"})
   void agreesWithASearchOverAllExecutions(String mode) {

@@ -21,6 +21,7 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -123,6 +124,7 @@ class IsolationOracleTest {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource(Workload.class)
   void verdictsAreThoseOfTryingEveryOrder(Workload workload, TestReporter reporter) {

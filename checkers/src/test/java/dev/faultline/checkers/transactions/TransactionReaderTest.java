@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ class TransactionReaderTest {
 
   @TempDir Path directory;
 
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource(Workload.class)
   void takesTheSameOutOfAFileAndOutOfItsHistory(Workload workload) throws IOException {

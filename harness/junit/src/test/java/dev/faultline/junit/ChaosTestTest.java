@@ -49,6 +49,7 @@ class ChaosTestTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void everySeedIsAnInvocationOfItsOwn() {
     Events tests = execute(Passing.class);
@@ -71,6 +72,7 @@ class ChaosTestTest {
     void losesWhatItAcknowledged() {}
   }
 
+  @Tag("nightly")
   @Test
   void aBrokenPromiseFailsTheTestWithItsProof() {
     execute(Broken.class)
@@ -127,6 +129,7 @@ class ChaosTestTest {
     void fails() {}
   }
 
+  @Tag("nightly")
   @Test
   void aRunThatWasNotJudgedFailsOrIsAborted() {
     Events tests = execute(TooShort.class);
@@ -152,6 +155,7 @@ class ChaosTestTest {
             event(finishedWithFailure(message(text -> text.contains("not both")))));
   }
 
+  @Tag("nightly")
   @Test
   void aPropertyRepeatsOneSeed() {
     kit(Passing.class)

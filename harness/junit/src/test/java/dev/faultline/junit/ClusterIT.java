@@ -16,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("nightly")
 class ClusterIT {
 
   @ChaosTest(options = "nodes=3")
@@ -37,7 +38,6 @@ class ClusterIT {
         .hasMessageContaining("cannot");
   }
 
-  @Tag("nightly")
   @ChaosTest(cluster = "docker", options = "nodes=3")
   void containersAreBrokenAlike(Cluster cluster) {
     String old = cluster.leader().orElseThrow();

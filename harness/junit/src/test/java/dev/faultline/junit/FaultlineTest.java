@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FaultlineTest {
 
+  @Tag("nightly")
   @Test
   void aRunIsReportedWhateverItsVerdict() {
     Report report =
@@ -30,12 +32,14 @@ class FaultlineTest {
         .hasMessageContaining(report.findings().getFirst().claim().substring(0, 20));
   }
 
+  @Tag("nightly")
   @Test
   void aScenarioFileIsFoundAmongTheResources() {
     Report report = Faultline.run(scenario -> scenario.file("scenarios/short.yaml").seed("1"));
     assertThat(report.assertValid().directory().getFileName().toString()).endsWith("-from-a-file");
   }
 
+  @Tag("nightly")
   @Test
   void aSystemInsideThisJvmIsNamedByItsClass() {
     Report report =
@@ -79,6 +83,7 @@ class FaultlineTest {
         .hasMessageContaining("use processes or");
   }
 
+  @Tag("nightly")
   @Test
   void aMissingProgramThrowsNotReadyException() {
     assertThatThrownBy(() ->

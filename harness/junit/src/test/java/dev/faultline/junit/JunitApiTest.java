@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -34,6 +35,7 @@ class JunitApiTest {
   /** Public only because Logback makes it. */
   private static final Set<String> NOT_FOR_TESTS = Set.of("QuietLogging.class");
 
+  @Tag("nightly")
   @Test
   void testsFindWhatTheyWereWrittenAgainst() throws Exception {
     String now = signatures();

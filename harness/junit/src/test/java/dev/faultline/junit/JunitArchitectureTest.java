@@ -2,6 +2,7 @@ package dev.faultline.junit;
 
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
@@ -10,6 +11,7 @@ import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 @AnalyzeClasses(
     packages = "dev.faultline.junit",
     importOptions = ImportOption.DoNotIncludeTests.class)
+@ArchTag("nightly")
 class JunitArchitectureTest {
 
   @ArchTest

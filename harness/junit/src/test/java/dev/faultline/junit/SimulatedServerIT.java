@@ -24,9 +24,13 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnJre;
+import org.junit.jupiter.api.condition.JRE;
 
 /** A server that lies beside its tests runs simulated, with the client that belongs to it. */
+@EnabledOnJre(value = JRE.JAVA_25, disabledReason = "the simulator requires Java 25")
 class SimulatedServerIT {
 
   /** Keeps texts in files, or in memory only. */
@@ -144,6 +148,7 @@ class SimulatedServerIT {
     }
   }
 
+  @Tag("nightly")
   @ChaosTest(
       systemClass = Store.class,
       cluster = "simulated",

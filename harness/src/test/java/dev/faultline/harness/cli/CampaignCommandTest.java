@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,6 +55,7 @@ class CampaignCommandTest {
     Files.writeString(file, SMALL);
   }
 
+  @Tag("nightly")
   @Test
   void theMergeOfEightPartsEqualsTheCampaignInOnePiece() throws IOException {
     Kept whole = campaign("whole");
@@ -80,6 +82,7 @@ class CampaignCommandTest {
     assertThat(merged.campaign().shard().whole()).isTrue();
   }
 
+  @Tag("nightly")
   @Test
   void runsThatAreMadeSideBySideAreTheSame() throws IOException {
     Kept oneByOne = campaign("one", "--runs", "1");
@@ -142,6 +145,7 @@ class CampaignCommandTest {
     assertThat(merge.err()).contains("missing shards: [2/2]");
   }
 
+  @Tag("nightly")
   @Test
   void aKilledCampaignGoesOnWithWhatItHasNotFinished() throws IOException {
     Kept first = campaign("out");
@@ -220,6 +224,7 @@ class CampaignCommandTest {
         .contains("no system in this campaign has the deviation 'no-such-bug'");
   }
 
+  @Tag("nightly")
   @Test
   void anAcceptedFindingDoesNotFailTheCampaignAnyMore() throws IOException {
     Files.writeString(
@@ -254,6 +259,7 @@ class CampaignCommandTest {
         .contains("accepted.yaml:1:1: 'G-1' is not a finding identifier");
   }
 
+  @Tag("nightly")
   @Test
   void oldRunsAreDeletedExceptForThoseThatFindingsNeed() throws IOException {
     String system =
@@ -295,6 +301,7 @@ class CampaignCommandTest {
     assertThat(start("nights", "--keep", "0").err()).contains("--keep must be at least 1");
   }
 
+  @Tag("nightly")
   @Test
   void runsAreDeletedUntilAllCampaignsFitIntoTheirRoom() throws IOException {
     Files.writeString(

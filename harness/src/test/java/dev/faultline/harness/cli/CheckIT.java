@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code check} in a process of its own. */
+@Tag("nightly")
 class CheckIT {
 
   private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ class CompletionCommandTest {
     assertThat(completeInBash("hunt --ti")).contains("--time-limit");
   }
 
+  @Tag("nightly")
   @Test
   void zshRegistersTheCompletion() throws Exception {
     assertThat(run("zsh", "print $_comps[faultline]")).contains("_complete_faultline");

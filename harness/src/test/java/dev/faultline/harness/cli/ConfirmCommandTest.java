@@ -58,6 +58,7 @@ class ConfirmCommandTest {
     assertThat(latest()).isEqualTo(original);
   }
 
+  @Tag("nightly")
   @Test
   void fewRunsAreWeakEvidence() {
     Ran weak = confirm("--deviation=", "--runs=2");
@@ -65,6 +66,7 @@ class ConfirmCommandTest {
     assertThat(weak.status()).isEqualTo(2);
   }
 
+  @Tag("nightly")
   @Test
   void aChangeThatKeepsTheBugIsRefutedWithAReproducibleRun() {
     Ran refuted = confirm("--arguments=--entries-in-heartbeats", "--runs=4", "--json");

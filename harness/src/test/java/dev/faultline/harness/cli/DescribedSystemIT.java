@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Systems that no class of ours knows: described in a file, or brought in a jar. */
+@Tag("nightly")
 class DescribedSystemIT {
 
   private static final Path ETCD = Path.of("scenarios", "systems", "etcd.yaml");
@@ -46,7 +47,6 @@ class DescribedSystemIT {
 
   @TempDir Path directory;
 
-  @Tag("nightly")
   @Test
   void etcdDescribedRunsAsProcesses() throws IOException {
     assumeTrue(
@@ -56,7 +56,6 @@ class DescribedSystemIT {
     assertThat(latest().system()).isEqualTo("etcd-described");
   }
 
-  @Tag("nightly")
   @Test
   void etcdDescribedRunsInContainers() throws IOException {
     assumeTrue(engineAnswers(), "no container engine answers");
@@ -76,7 +75,6 @@ class DescribedSystemIT {
     assertThat(latest().system()).isEqualTo("etcd-described");
   }
 
-  @Tag("nightly")
   @Test
   void aSystemWithoutStatusIsTestedWithAClientClassAlone() throws Exception {
     Path jar = new PluginFixture(directory).jar("Silent", PluginFixture.SILENT_DRIVER, false);
@@ -110,7 +108,6 @@ class DescribedSystemIT {
     assertThat(fromTheRun.status()).as(fromTheRun.out() + fromTheRun.err()).isZero();
   }
 
-  @Tag("nightly")
   @Test
   void aSystemInAJarIsFound() throws Exception {
     Path jar =

@@ -160,7 +160,6 @@ class ExistingClusterIT {
         .doesNotContain("\"f\":\"compact\"", "did not send");
   }
 
-  @Tag("nightly")
   @Test
   void aRunLeavesOtherKeysLeasesAndRevisionsUnchanged() throws Exception {
     assertLeavesNoTrace("requests", "4s");

@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +63,7 @@ class ExplainCommandTest {
     Files.writeString(scenario, Files.readString(scenario).replaceAll(regex, replacement));
   }
 
+  @Tag("nightly")
   @Test
   void replaysTheRunAndBranchesFromIt() throws IOException {
     Explanation explanation = explain("10m");
@@ -117,6 +119,7 @@ class ExplainCommandTest {
         .containsIgnoringWhitespaces("was recorded with a different server.");
   }
 
+  @Tag("nightly")
   @Test
   void aRunOfRealProcessesGetsThePartsThatNeedNoReplay() throws IOException {
     editScenario("cluster: simulated", "cluster: process");

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -18,6 +19,7 @@ class HuntCommandTest {
 
   @TempDir Path directory;
 
+  @Tag("nightly")
   @Test
   void aFindingIsRepeatedByTheLineThatStandsBelowIt() {
     Ran hunt =
@@ -31,6 +33,7 @@ class HuntCommandTest {
     assertThat(lineWith(repeated.out(), "INVALID")).isEqualTo(finding);
   }
 
+  @Tag("nightly")
   @Test
   void runsThatAreNotKeptCanBeMadeAgainToo() throws Exception {
     String[] options = {"--deviation", "acknowledge-before-flush", "--seed", "1"};
@@ -72,6 +75,7 @@ class HuntCommandTest {
     assertThat(other.err()).contains("-f, --shard and the scenario options");
   }
 
+  @Tag("nightly")
   @Test
   void regressionRunsComeFirst() throws Exception {
     Path regressions = directory.resolve("regressions.txt");
@@ -90,6 +94,7 @@ class HuntCommandTest {
     assertThat(Files.readString(regressions).lines()).hasSize(1);
   }
 
+  @Tag("nightly")
   @Test
   void aRegressionRunOfAnotherBuildIsVaried() throws Exception {
     String run =
@@ -120,6 +125,7 @@ class HuntCommandTest {
     assertThat(hunt.status()).isZero();
   }
 
+  @Tag("nightly")
   @Test
   void partsAreMergedIntoOneHunt() throws Exception {
     String part = huntInto("part-1", "--shard", "1/2");

@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
@@ -40,6 +41,7 @@ class HuntSummaryTest {
     assertThat(lastRows(resumed)).contains("VALID    no violation found in 2 runs");
   }
 
+  @Tag("nightly")
   @Test
   void ignoredOptionsAreReportedAndDoNotChangeTheRuns() {
     JsonNode plain = json(hunt(SHORT + " --runs=4 --json"));
@@ -51,6 +53,7 @@ class HuntSummaryTest {
     assertThat(hunt("--cluster=docker").status()).isEqualTo(254);
   }
 
+  @Tag("nightly")
   @Test
   void verdictAndReportAreVisibleOnASmallTerminal() {
     for (Ran ran : List.of(hunt(BUGGY), shrink())) {
@@ -59,6 +62,7 @@ class HuntSummaryTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void standardOutputIsOnlyJson() {
     Ran found = hunt(BUGGY + " --json");
@@ -73,6 +77,7 @@ class HuntSummaryTest {
     assertThat(json(shrunk).get("verdict").asString()).isEqualTo("INVALID");
   }
 
+  @Tag("nightly")
   @Test
   void anAcceptedFindingIsCountedButDoesNotFailTheHunt() throws IOException {
     String options = BUGGY.replace("--runs=20", "--runs=2 --json");

@@ -10,6 +10,7 @@ import dev.faultline.harness.system.file.EtcdSystem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ class ReferencePagesTest {
     check("cli.md", CommandLinePage.generate());
   }
 
+  @Tag("nightly")
   @Test
   void faults(@TempDir Path directory) throws IOException {
     assumeTrue(EtcdSystem.PROGRAM.onPath().isPresent(), "etcd is not installed");

@@ -8,6 +8,7 @@ import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ class ReportCommandTest {
 
   @TempDir Path scratch;
 
+  @Tag("nightly")
   @Test
   void writesThePageOfAStoredRunAgainAndKeepsItsVerdict() throws IOException {
     run(

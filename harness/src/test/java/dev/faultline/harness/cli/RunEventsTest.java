@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ class RunEventsTest {
 
   @TempDir Path directory;
 
+  @Tag("nightly")
   @Test
   void aSeedLeadsToTheSameEvents() throws Exception {
     String events = events("7");

@@ -109,6 +109,7 @@ class RunIT {
     assertThat(analyzed.out()).startsWith("UNKNOWN").contains("ends before");
   }
 
+  @Tag("nightly")
   @Test
   void aNodeThatEndsAtOnceIsShownWithItsLastWords() {
     Ran ran = runWith("--system", "stillborn", "--nodes", "3", "--duration", "5s");

@@ -24,12 +24,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The systems that come with Faultline, as they are released, in virtual time. */
 @Tag("deterministic")
+@Tag("nightly")
 class SimulatedGalleryIT {
 
   @TempDir Path directory;
 
   /** What libraries break, such as Ratis with its stale reads, is not for this test. */
-  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "zookeeper, 'kill,pause,partition', 8s",
@@ -53,7 +53,6 @@ class SimulatedGalleryIT {
   }
 
   /** Histories, what nodes print, and all calls with what is written. */
-  @Tag("nightly")
   @ParameterizedTest
   @CsvSource("etcd, /usr/bin/etcd, 'kill,disk', 4s")
   void aSeedRepeatsLinuxProgramsInOtherSurroundings(
@@ -84,7 +83,6 @@ class SimulatedGalleryIT {
     }
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "redis, /usr/bin/redis-sentinel, 'kill,partition', 4s",
@@ -95,7 +93,6 @@ class SimulatedGalleryIT {
     aSeedRepeatsLinuxProgramsInOtherSurroundings(system, program, faults, time);
   }
 
-  @Tag("nightly")
   @Test
   void aSeedRepeatsAnUpgradeAndTheDamageToFiles() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/etcd")), "etcd is not installed");
@@ -111,7 +108,6 @@ class SimulatedGalleryIT {
     assertThat(histories.get(0)).content().contains("\"upgraded\":true", "\"file\":\"member/wal/");
   }
 
-  @Tag("nightly")
   @Test
   void aSeedRepeatsTestCommandsToo() throws Exception {
     for (String program : List.of("etcd", "etcdctl", "curl")) {
@@ -147,7 +143,6 @@ class SimulatedGalleryIT {
   }
 
   /** With this seed the standby is killed while it copies the primary. */
-  @Tag("nightly")
   @Test
   void aStandbyKeepsItsDataUntilItHasAWholeCopy() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
@@ -162,7 +157,6 @@ class SimulatedGalleryIT {
   }
 
   /** The tenth run of a hunt is made twice, and this driver numbers its leases. */
-  @Tag("nightly")
   @Test
   void aDriverThatCountsDoesNotMakeARepeatedRunDiffer() throws Exception {
     assumeTrue(Files.exists(Path.of("/usr/bin/redis-sentinel")), "Redis is not installed");
@@ -191,7 +185,6 @@ class SimulatedGalleryIT {
   }
 
   /** A node ends, since its disk thread forgets what its main thread adds meanwhile. */
-  @Tag("nightly")
   @Test
   void aHuntFindsAThreadingBugAndReportsThatItIsNoRegression() throws Exception {
     List<String> words = new ArrayList<>(List.of("hunt", "--system=raft-server", "--runs=3"));
@@ -209,7 +202,6 @@ class SimulatedGalleryIT {
   }
 
   /** They are of classes that the clients' process must not have a second time. */
-  @Tag("nightly")
   @Test
   void operationsOfAWorkloadsOwnReachAJavaServer() throws Exception {
     List<String> words = new ArrayList<>(List.of("run", "--system=raft-server", "--nodes=1"));
@@ -219,7 +211,6 @@ class SimulatedGalleryIT {
   }
 
   /** Its run would take hours, and to end it in order would as well. */
-  @Tag("nightly")
   @Test
   void aTerminatedHuntAbandonsItsRun() throws Exception {
     List<String> words = new ArrayList<>(HarnessProcess.JVM);
@@ -273,7 +264,6 @@ class SimulatedGalleryIT {
   }
 
   /** Now and then the server gets where no run has been, so that most runs are leads. */
-  @Tag("nightly")
   @Test
   void evenTheFirstRunsOfAHuntGoOnFromEarlierOnes() throws Exception {
     Files.writeString(

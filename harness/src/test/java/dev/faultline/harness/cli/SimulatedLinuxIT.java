@@ -72,6 +72,7 @@ class SimulatedLinuxIT {
     assertThat(run.resolve("logs/n2/node.log")).content().contains("host n2", "eth0 is 10.0.0.2");
   }
 
+  @Tag("nightly")
   @Test
   void theVerdictSaysThatTheRunMayNotBeReproducible() throws IOException {
     String warning = "this run may not be reproducible from its seed: n1: generated code";
@@ -87,6 +88,7 @@ class SimulatedLinuxIT {
     assertThat(run.resolve("data/n1/k0")).isNotEmptyFile();
   }
 
+  @Tag("nightly")
   @Test
   void inspectWritesDataStacksCoresAndEvents() throws Exception {
     Path events = directory.resolve("events.txt");

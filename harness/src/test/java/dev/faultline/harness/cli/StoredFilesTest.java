@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ class StoredFilesTest {
   }
 
   /** Fails if a checker or an invariant is renamed without an alias for its identifier. */
+  @Tag("nightly")
   @Test
   void acceptedFindingsMatchWhenTheCampaignRunsAgain() throws Exception {
     Path campaigns = campaigns();

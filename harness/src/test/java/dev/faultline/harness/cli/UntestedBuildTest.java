@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -108,6 +109,7 @@ class UntestedBuildTest {
     assertThat(cells.subList(0, 3)).extracting(Cell::cluster).doesNotHaveDuplicates();
   }
 
+  @Tag("nightly")
   @Test
   void inconclusiveRunsAreReplacedABoundedNumberOfTimes() throws IOException {
     Ran ran = campaign(SMALL, "--plan=" + lateFault());
@@ -120,6 +122,7 @@ class UntestedBuildTest {
     assertThat(last().campaign().cells().getFirst().attempts()).hasSize(1);
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "--label=B, another label",
@@ -135,6 +138,7 @@ class UntestedBuildTest {
     assertThat(last().directory()).isNotEqualTo(first.directory());
   }
 
+  @Tag("nightly")
   @Test
   void aSeriesIsResumedOnlyWithTheSameBuild() throws IOException {
     String plugin = "--plugin=" + jar("one");
@@ -165,6 +169,7 @@ class UntestedBuildTest {
     assertThat(ran.err()).contains("ignoring an earlier campaign");
   }
 
+  @Tag("nightly")
   @Test
   void aHuntWhoseFaultNeverHappensIsUnknown() throws IOException {
     Ran ran = start(HUNT + "--plan=" + lateFault());

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +60,7 @@ class WorkloadPluginTest {
     assertThat(run("check", kept).err()).contains("JAR file not found", "--plugin", "--model");
   }
 
+  @Tag("nightly")
   @Test
   void aRunThatWasKilledIsJudgedAsFarAsItCanBeWithoutItsWorkload() throws IOException {
     Path jar = Path.of(jar(source));
@@ -104,6 +106,7 @@ class WorkloadPluginTest {
     assertThat(ran.err()).contains("--seats is ignored: nothing is sold");
   }
 
+  @Tag("nightly")
   @Test
   void aWorkloadThatTakesTheNameOfOursIsRefused() throws IOException {
     Ran ran = tickets(jar(source.replace("\"tickets\",", "\"register\",")));

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class ExclusionsTest {
         .noneMatch(faults -> faults.contains("kill") || faults.contains("member"));
   }
 
+  @Tag("nightly")
   @Test
   void anExcludedOperationIsSkippedInItsWorkloadOnly() throws Exception {
     GivenOptions given = GivenOptions.NONE.with(LoadSettings.DURATION, "2s");

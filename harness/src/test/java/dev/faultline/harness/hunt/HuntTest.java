@@ -55,6 +55,7 @@ class HuntTest {
   }
 
   /** The first election is held before clients begin. */
+  @Tag("nightly")
   @Test
   void aPromiseMayBeBrokenBeforeTheClusterIsUp() throws Exception {
     HuntedRun run =
@@ -76,6 +77,7 @@ class HuntTest {
     assertThat(runs).isEmpty();
   }
 
+  @Tag("nightly")
   @Test
   void drawnOptionsNeverContradictGivenOnes() throws Exception {
     ScenarioKey<?> keys = Scenario.key("keys").orElseThrow();
@@ -84,6 +86,7 @@ class HuntTest {
         .allSatisfy(run -> assertThat(run.drawn()).containsEntry(LoadSettings.CONCURRENCY, "40"));
   }
 
+  @Tag("nightly")
   @Test
   void findsNothingInASoundServer() throws Exception {
     List<HuntedRun> runs = hunt(SHORT, 12, false, 2);
@@ -99,11 +102,13 @@ class HuntTest {
     assertThat(run.drawn()).containsEntry(ClusterSettings.CLUSTER, "simulated");
   }
 
+  @Tag("nightly")
   @Test
   void aRunFollowsFromItsNumberInWhateverThread() throws Exception {
     assertThat(histories(hunt(SHORT, 3, false, 2))).isEqualTo(histories(hunt(SHORT, 3, false, 1)));
   }
 
+  @Tag("nightly")
   @Test
   void runsAreReportedInOrderAndCanBeResumed() throws Exception {
     List<HuntedRun> all = hunt(SHORT, 5, false, 3);
@@ -113,6 +118,7 @@ class HuntTest {
     assertThat(histories(rest)).isEqualTo(histories(all.subList(3, 5)));
   }
 
+  @Tag("nightly")
   @Test
   void partsMakeTheRunsThatTheWholeMakes() throws Exception {
     int end = Corpus.BLOCK;

@@ -23,6 +23,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +47,7 @@ class ScenarioGeneratorTest {
         Map.of("values", "small"));
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @MethodSource("fixed")
   void generatedOptionsFitTheGivenOnes(Map<String, String> fixed) throws Exception {
@@ -79,6 +81,7 @@ class ScenarioGeneratorTest {
         .contains("without flicker,outage,decay");
   }
 
+  @Tag("nightly")
   @Test
   void runDefaultsOfTheSystemFileRestrictTheHunt(@TempDir Path directory) throws Exception {
     Scenario alone = drawnFor(directory, "{nodes: 1, faults: none}").getFirst();
@@ -103,6 +106,7 @@ class ScenarioGeneratorTest {
             List.of(SimulatorFault.ABSENCE, SimulatorFault.BLACKOUT));
   }
 
+  @Tag("nightly")
   @Test
   void corruptionIsChosenOnlyIfTheSystemFileListsIt(@TempDir Path directory) throws Exception {
     assertThat(drawnFor(directory, "{nodes: 3}")).noneMatch(ScenarioGeneratorTest::corrupts);
@@ -144,6 +148,7 @@ class ScenarioGeneratorTest {
     assertThat(runsThatReplaceMembers(Map.of(ClusterSettings.NODES, "1"))).isZero();
   }
 
+  @Tag("nightly")
   @Test
   void concurrentReconfigurationIsChosenWhereItIsPossible() throws Exception {
     assertThat(runs(Map.of(), SimulatorFaultOptions.WITH, "operators"))
@@ -169,6 +174,7 @@ class ScenarioGeneratorTest {
     return runs;
   }
 
+  @Tag("nightly")
   @Test
   void runsOfALinuxProgramAreSpreadOverFaultsAndWorkloads() throws Exception {
     GivenOptions given = GivenOptions.ofOptions(Map.of(ClusterSettings.SYSTEM, "etcd"));

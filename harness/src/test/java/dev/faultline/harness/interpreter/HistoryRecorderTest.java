@@ -21,6 +21,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -70,6 +71,7 @@ class HistoryRecorderTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void writesEveryEventInOrder(@TempDir Path directory) throws IOException {
     Path file = directory.resolve("history.ndjson");

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletionStage;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class CommandFolderIT {
     assertThat(logs.resolve("commands").resolve("anytime_a-1.log")).doesNotExist();
   }
 
+  @Tag("nightly")
   @Test
   void aCommandIsEndedWithAllThatItHasStarted() throws IOException {
     write("anytime_a", "sleep 100 & echo $! > child; wait");

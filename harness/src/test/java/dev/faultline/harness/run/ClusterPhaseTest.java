@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -47,6 +48,7 @@ class ClusterPhaseTest {
     assertThat(clusters).singleElement().matches(cluster -> cluster.closed);
   }
 
+  @Tag("nightly")
   @Test
   void aSeedGivesTheSameHistoryToTheByte() throws Exception {
     String first = run(request(7)).lines.toString();

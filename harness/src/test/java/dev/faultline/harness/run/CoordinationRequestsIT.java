@@ -30,12 +30,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Leases, locks and elections over a network, on the bundled server and on etcd. */
+@Tag("nightly")
 class CoordinationRequestsIT {
 
   /** The first request of a kind takes a second on a busy machine; one of them waits in vain. */
   private static final Duration PATIENCE = Duration.ofSeconds(5);
 
-  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"raft", "etcd"})
   void areAnsweredAlike(String system, @TempDir Path runs) throws Exception {

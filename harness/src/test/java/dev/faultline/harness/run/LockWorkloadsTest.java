@@ -15,6 +15,7 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Locks on the bundled server, which keeps its word: what goes wrong is up to the clients. */
 class LockWorkloadsTest {
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "lock,        service, 0",
@@ -60,6 +62,7 @@ class LockWorkloadsTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void leadersFollowEachOther() throws Exception {
     assertThat(hunt("election", Map.of(), 4))
@@ -67,6 +70,7 @@ class LockWorkloadsTest {
             run -> assertThat(run.run().verdict()).as(run.summary()).isEqualTo(Verdict.valid()));
   }
 
+  @Tag("nightly")
   @Test
   void aServerThatGivesLocksToThoseWhoseLeaseHasEndedIsFound() throws Exception {
     HuntedRun last =

@@ -6,12 +6,14 @@ import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.kafka.KafkaChecker;
 import dev.faultline.harness.hunt.HuntedRun;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logs on the bundled server, which keeps each as a text under a key. */
 class LogWorkloadsTest {
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"log", "log-transactions"})
   void areWholeOnAServerThatKeepsItsWord(String workload) throws Exception {

@@ -12,9 +12,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Objects on the bundled server: sound as it is, and broken by a server that forgets writes. */
+@Tag("nightly")
 class ObjectWorkloadsTest {
 
-  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"set", "counter", "queue", "bank", "unique-ids"})
   void holdOnASoundServer(String workload) throws Exception {

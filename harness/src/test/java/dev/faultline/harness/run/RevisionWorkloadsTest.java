@@ -7,6 +7,7 @@ import dev.faultline.harness.hunt.HuntedRun;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What the bundled server tells clients of revisions: all that is so, unless a known bug is
  * switched on.
  */
+@Tag("nightly")
 class RevisionWorkloadsTest {
 
   @ParameterizedTest

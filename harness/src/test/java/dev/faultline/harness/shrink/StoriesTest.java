@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * bug find its line? {@code -Dstories.write=true} writes them anew, and {@code -Dstories.hunt=true}
  * looks for other runs too, which takes half a minute for each.
  */
+@Tag("nightly")
 class StoriesTest {
 
   private static final Path STORIES = Path.of("src", "test", "resources", "stories");

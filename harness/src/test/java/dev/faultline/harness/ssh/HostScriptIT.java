@@ -17,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -100,6 +101,7 @@ class HostScriptIT {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "leave, $pid $start an-earlier-boot, alive",
@@ -293,6 +295,7 @@ class HostScriptIT {
   }
 
   /** Uses the real nft and ss. The node listens on port 12000, and another service on 5432. */
+  @Tag("nightly")
   @Test
   void partitionsAndHealingAffectOnlyTheNodesPorts() throws Exception {
     assumeInstalled("nft", "ss", "ip", "bash", "python3");

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A seed that is written down somewhere gives the plan that it gave then, to the byte. */
@@ -54,6 +55,7 @@ class RepeatedPlanTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void thousandsOfPlansAreDrawnAsTheyWere() throws NoSuchAlgorithmException {
     MessageDigest digest = MessageDigest.getInstance("SHA-256");

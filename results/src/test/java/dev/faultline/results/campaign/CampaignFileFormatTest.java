@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,6 +112,7 @@ class CampaignFileFormatTest {
   }
 
   /** That of the gallery was stored when findings were told apart by their sentences. */
+  @Tag("nightly")
   @Test
   void findingsOfAnEarlierCampaignHaveTodaysKinds() throws IOException {
     Campaign gallery = Campaign.read(Path.of("../docs/findings/gallery/campaign.json"));

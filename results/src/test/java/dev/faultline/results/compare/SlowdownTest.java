@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +93,7 @@ class SlowdownTest {
   }
 
   /** The same server twice, on a machine whose speed varies by tens of percent. */
+  @Tag("nightly")
   @Test
   void equalSystemsRarelyDifferSignificantlyDespiteManyComparisons() {
     for (int rounds : new int[] {2, 3, 5}) {

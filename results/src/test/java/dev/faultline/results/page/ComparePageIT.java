@@ -6,10 +6,12 @@ import dev.faultline.results.compare.Comparisons;
 import dev.faultline.results.compare.SystemComparison;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens the page of a comparison in a browser, from disk. */
+@Tag("nightly")
 class ComparePageIT {
 
   @TempDir Path scratch;

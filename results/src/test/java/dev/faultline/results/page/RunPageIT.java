@@ -16,6 +16,7 @@ import javax.imageio.ImageIO;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -113,6 +114,7 @@ class RunPageIT {
     assertThat(browser.text(".log li.end")).contains("write 18");
   }
 
+  @Tag("nightly")
   @Test
   void failedOperationsOfAValidRunAreNotRed() throws Exception {
     String failed =
@@ -247,6 +249,7 @@ class RunPageIT {
     assertThat(browser.text(".window .line")).contains(evil);
   }
 
+  @Tag("nightly")
   @Test
   void aHundredThousandOperationsScrollToTheEnd() {
     StringBuilder history = new StringBuilder();

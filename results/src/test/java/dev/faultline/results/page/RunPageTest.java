@@ -9,9 +9,11 @@ import dev.faultline.results.StoredResultsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("nightly")
 class RunPageTest {
 
   @TempDir Path directory;

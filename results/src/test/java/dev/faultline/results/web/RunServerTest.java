@@ -20,6 +20,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,6 +72,7 @@ class RunServerTest {
     assertThat(get("/").text()).contains("it cannot be read", "1 known finding; 1 of 2");
   }
 
+  @Tag("nightly")
   @Test
   void aComparisonIsListedWithItsConclusion() throws IOException {
     Path path = Files.createDirectories(directory.resolve("results/compare/raft-etcd"));

@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class JetcdClientTest extends ClientContract {
@@ -48,6 +49,7 @@ class JetcdClientTest extends ClientContract {
     assertThat(server.processed()).isEqualTo(1);
   }
 
+  @Tag("nightly")
   @Test
   void twoHundredClientsLeaveNoThreadAndNoConnectionBehind() {
     ScriptedServer server = server();

@@ -26,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class OneAttemptInterceptorTest {
@@ -68,6 +69,7 @@ class OneAttemptInterceptorTest {
     assertThat(attempt.sent()).isTrue();
   }
 
+  @Tag("nightly")
   @Test
   void aSecondCallInOneAttemptSendsNothing() {
     assertThat(end(attempt.makeWith(this::read))).isEqualTo(Status.Code.OK);

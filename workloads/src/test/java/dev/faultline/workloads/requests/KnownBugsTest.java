@@ -18,6 +18,7 @@ import dev.faultline.workloads.generator.Generators;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -92,6 +93,7 @@ class KnownBugsTest {
     assertThat(symptoms()).containsExactly("stale transaction with only comparisons");
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource(
       delimiterString = " | ",

@@ -15,6 +15,7 @@ import dev.faultline.checkers.linearizability.operations.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ class OwnedLockTest {
   private static final int HISTORIES = Integer.getInteger("faultline.oracle.histories", 2_000);
 
   /** As histories are: whoever got no answer is replaced by another process. */
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(
       strings = {

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What comes out of a queue without an order, and what does not. */
@@ -53,6 +54,7 @@ class UnorderedQueueTest {
   }
 
   /** Several drain at once, as Jepsen's threads do in the end, each taking what it gets. */
+  @Tag("nightly")
   @Test
   void aCorrectQueueIsValidAndOneLostMessageIsNot() {
     Random random = new Random(5);

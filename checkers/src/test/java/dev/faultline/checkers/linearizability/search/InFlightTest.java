@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is in flight depends on the position alone, from whichever side it was reached. */
@@ -40,6 +41,7 @@ class InFlightTest {
     assertThat(inFlight(inFlight)).containsExactly(1, 0);
   }
 
+  @Tag("nightly")
   @Test
   void matchesTheHistoryAfterMovingBackAndForth() {
     for (int i = 0; i < 12; i++) {

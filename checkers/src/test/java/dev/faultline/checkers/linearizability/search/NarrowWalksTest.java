@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The system property {@code faultline.oracle.passes} changes how many histories of each object
  * are tried.
  */
+@Tag("nightly")
 class NarrowWalksTest {
 
   private static final int HISTORIES = Integer.getInteger("faultline.oracle.passes", 500);

@@ -11,6 +11,7 @@ import dev.faultline.checkers.linearizability.operations.Operations;
 import java.time.Duration;
 import java.util.Random;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The two passes together answer what one that is wide enough answers, for less. */
@@ -54,6 +55,7 @@ class SearchTest {
     assertThat(invalid).isBetween(15, 45);
   }
 
+  @Tag("nightly")
   @Test
   void agreesFarFromTheBeginning() {
     int invalid = 0;
@@ -146,6 +148,7 @@ class SearchTest {
     assertThat(states).isLessThan(19_500);
   }
 
+  @Tag("nightly")
   @Test
   void givingUpSaysHowFarItCame() {
     Script script = new Script();

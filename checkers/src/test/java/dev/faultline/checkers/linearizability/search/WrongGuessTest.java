@@ -25,10 +25,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What is VALID as what it is, is not INVALID as what it looks like. */
+@Tag("nightly")
 class WrongGuessTest {
 
   private static final int HISTORIES = Integer.getInteger("faultline.oracle.passes", 200);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.Random;
 import java.util.function.LongSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Whatever is under way when time is up stops soon, and says so. */
@@ -96,6 +97,7 @@ class DeadlineTest {
    * Lets time be up at one look after another: what is found until then is there, and nobody goes
    * on; and the looks are so many that none of the work goes without.
    */
+  @Tag("nightly")
   @Test
   void aSearchStopsWhereverItIs() {
     Random random = new Random(1);

@@ -11,6 +11,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
+import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import java.nio.ByteBuffer;
@@ -37,6 +38,7 @@ import java.util.zip.CRC32C;
 @AnalyzeClasses(
     packages = "dev.faultline.raft",
     importOptions = RaftArchitectureTest.WithoutTests.class)
+@ArchTag("nightly")
 class RaftArchitectureTest {
 
   /** Leaves out the tests: whatever lies where this class does, be it built by Maven or not. */

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Random faults over many seeds; {@link SafetyOracle} watches each step of each run. */
+@Tag("nightly")
 class RaftCoreSafetyTest {
 
   private static final int SEEDS = Boolean.getBoolean("nightly") ? 100 : 25;
@@ -33,7 +34,6 @@ class RaftCoreSafetyTest {
     assertThat(ready).isGreaterThan(SEEDS * 10L);
   }
 
-  @Tag("nightly")
   @Test
   void everySeedIsSafeWhileMembersAreReplaced() {
     int replaced = 0;
@@ -64,7 +64,6 @@ class RaftCoreSafetyTest {
     return trace.lines();
   }
 
-  @Tag("nightly")
   @Test
   void aGroupSurvivesLongerRunsWithSmallBatches() {
     List<Long> lengths = new ArrayList<>();

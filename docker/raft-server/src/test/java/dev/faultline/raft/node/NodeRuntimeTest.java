@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -91,6 +92,7 @@ class NodeRuntimeTest {
     awaitSameJournals(300);
   }
 
+  @Tag("nightly")
   @Test
   void aNodeThatWasAwayForLongGetsASnapshot() throws Exception {
     group = new NodeGroup(directory, 3, new SnapshotConfig(20, 5, SnapshotConfig.ANY_SIZE));

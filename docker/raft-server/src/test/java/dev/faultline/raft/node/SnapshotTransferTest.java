@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -140,6 +141,7 @@ class SnapshotTransferTest {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void arrivesAfterAnyOrderOfLateLostAndRepeatedMessages(int leaders) {

@@ -15,6 +15,7 @@ import dev.faultline.raft.paxos.PaxosRules.Proposal;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ class OneValueTest {
   private static final NodeId N3 = new NodeId("n3");
   private static final Configuration THREE = new Configuration(List.of(N1, N2, N3));
 
+  @Tag("nightly")
   @Test
   void everyScheduleChoosesExactlyOneValue() {
     Set<String> chosen = new HashSet<>();

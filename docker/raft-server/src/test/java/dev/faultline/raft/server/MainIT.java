@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The process as a harness sees it: its first line, its exit codes, what it says when it refuses.
  */
 @Timeout(120)
+@Tag("nightly")
 class MainIT {
 
   @TempDir Path dir;
@@ -40,7 +41,6 @@ class MainIT {
     assertThat(server.output()).doesNotContain("Exception");
   }
 
-  @Tag("nightly")
   @Test
   void isLoudAboutADeviationAndEndsWithItsStandardInput() throws Exception {
     ServerProcess server =
@@ -53,7 +53,6 @@ class MainIT {
     assertThat(server.awaitExit()).isZero();
   }
 
-  @Tag("nightly")
   @Test
   @DisabledOnOs(OS.WINDOWS)
   void leavesInterruptsToItsOwner() throws Exception {

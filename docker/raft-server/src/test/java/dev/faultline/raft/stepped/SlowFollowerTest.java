@@ -67,6 +67,7 @@ class SlowFollowerTest {
   }
 
   /** Few entries can take much: these delete keys that are long, and not there. */
+  @Tag("nightly")
   @Test
   void theLogIsKeptForFollowersUpToASizeOnly() {
     var cluster =

@@ -44,6 +44,7 @@ class SteppedClusterTest {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void acknowledgedWritesOutliveCrashesAndTornLogs(long seed) {
@@ -56,6 +57,7 @@ class SteppedClusterTest {
     assertNothingIsLost(new SteppedCluster(5, seed, new FixedLeaderProtocol()), seed);
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
   void nothingIsLostWithPaxos(long seed) {

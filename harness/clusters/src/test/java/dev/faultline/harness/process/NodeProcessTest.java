@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -121,6 +122,7 @@ class NodeProcessTest {
     await().until(() -> unaskedExits.equals(List.of(3)));
   }
 
+  @Tag("nightly")
   @Test
   void aDeliberateKillIsNotReportedAfterARestart() throws IOException {
     NodeProcess process = process("cat");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Partitions of a real etcd, whose messages travel on connections of either dialler. */
+@Tag("nightly")
 class EtcdPartitionIT {
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -118,7 +119,6 @@ class EtcdPartitionIT {
     heal();
   }
 
-  @Tag("nightly")
   @Test
   void aDeafLeaderStepsDownAndDoesNotHearOfItsSuccessor() {
     String old = awaitLeader(EtcdTrio.NODES, unused -> true);

@@ -76,6 +76,7 @@ class LinkDirectionsTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void whereSendersDialACutLeavesTheWayBackOfTheOthersConnectionsAlone() throws IOException {
     try (WiredNodes nodes = new WiredNodes(false);
@@ -86,6 +87,7 @@ class LinkDirectionsTest {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @MethodSource("carriers")
   void latencyLiesOnOneDirectionOnly(boolean twoWay, Link dialledAs, boolean diallerSends)
@@ -145,6 +147,7 @@ class LinkDirectionsTest {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @MethodSource("carriers")
   void bandwidthAndSlicesHoldUpWhatIsLarge(boolean twoWay, Link dialledAs, boolean diallerSends)
@@ -167,6 +170,7 @@ class LinkDirectionsTest {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void everyFaultIsPutOnAndTakenOff(boolean twoWay) throws IOException {

@@ -390,6 +390,7 @@ class ToxicsTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void noByteIsLostOrReorderedWhileToxicsComeAndGo() throws Exception {
     byte[] data = new byte[4_000_000];

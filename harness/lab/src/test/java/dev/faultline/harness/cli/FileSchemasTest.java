@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ class FileSchemasTest {
   }
 
   /** Offers the reader every word that its source mentions, and compares the keys it accepts. */
+  @Tag("nightly")
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',

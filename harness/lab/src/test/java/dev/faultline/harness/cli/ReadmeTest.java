@@ -13,14 +13,17 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import picocli.CommandLine;
 
 /** The commands and classes that the documentation names are there. Some commands are the lab's. */
 class ReadmeTest {
 
   private static final Path ROOT = Path.of("..", "..");
+  private static final CommandLine PARSER = Main.commandLine();
 
   /** A shell's word: quotes keep blanks together. */
   private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|[^\\s'\"])+");
@@ -57,7 +60,7 @@ class ReadmeTest {
             .map(word -> word.group().replaceAll("['\"]", ""))
             .toArray(String[]::new);
     String[] arguments = Stream.of(words).skip(1).toArray(String[]::new);
-    assertThatCode(() -> Main.commandLine().parseArgs(arguments)).doesNotThrowAnyException();
+    assertThatCode(() -> PARSER.parseArgs(arguments)).doesNotThrowAnyException();
     for (int i = 0; i + 1 < words.length; i++) {
       if (words[i].equals("-f")) {
         assertThat(ROOT.resolve(words[i + 1])).isRegularFile();
@@ -93,6 +96,7 @@ class ReadmeTest {
   }
 
   /** Names of libraries count too: whoever renames a class finds the pages that speak of it. */
+  @Tag("nightly")
   @Test
   void everyClassThatTheMapNamesIsKnownToTheSources() throws IOException {
     Set<String> known = new HashSet<>(List.of("GenericContainer")); // The page says why not.

@@ -150,6 +150,7 @@ class CrashModelOracleTest {
    * Adds mappings, syncs of ranges, overlapping syncs and failed syncs. The oracle knows for each
    * sector all values that it has had since the start of the last sync that covered it.
    */
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource
   void noSyncedSectorIsLostAndNoValueIsInvented(WritebackOrder order) throws IOException {

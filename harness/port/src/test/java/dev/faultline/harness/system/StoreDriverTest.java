@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What becomes of operations on a store in memory that fails where a test says. */
@@ -125,6 +126,7 @@ class StoreDriverTest {
     assertThat(store.texts()).containsEntry("k", "9").containsEntry("list", "1 2");
   }
 
+  @Tag("nightly")
   @Test
   void onlyAWriteThatWasSentIsIndeterminate() {
     Operation write = new Operation.Write("k", 1);

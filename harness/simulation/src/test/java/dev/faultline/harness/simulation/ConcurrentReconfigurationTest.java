@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members that several people change at once, beside the fault that replaces them. */
+@Tag("nightly")
 class ConcurrentReconfigurationTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -56,7 +57,6 @@ class ConcurrentReconfigurationTest {
    * 1. The fault removes a node. 2. Operators add it again, and remove another one. 3. It is
    * killed, and no majority is left that could agree on its next removal.
    */
-  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void aNodeThatHasLeftRunsAgainAsSoonAsItIsWanted(long seed) {

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -97,6 +98,7 @@ class CrashContractTest {
   }
 
   /** Each file's text starts with a letter of its own, so the oracle can recognize it. */
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource
   void syncedChangesAndAPrefixOfTheOthersSurvive(Kind kind) throws IOException {

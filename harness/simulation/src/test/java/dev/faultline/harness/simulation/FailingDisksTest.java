@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Disks that fail, fill up, stall and change bits under the bundled server. */
@@ -63,6 +64,7 @@ class FailingDisksTest {
   }
 
   /** On one machine or on all, right after a file was written, renamed or removed. */
+  @Tag("nightly")
   @Test
   void powerThatFailsBetweenTwoChangesOfFilesTakesNothingThatWasPromised() {
     SimulatedCluster cluster =

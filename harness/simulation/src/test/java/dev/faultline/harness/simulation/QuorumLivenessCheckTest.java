@@ -26,6 +26,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A majority is left alone. Half of the seeds hold nobody back. */
@@ -36,6 +37,7 @@ class QuorumLivenessCheckTest {
 
   private final List<NodeExit> exits = new ArrayList<>();
 
+  @Tag("nightly")
   @Test
   void theBundledServerGetsOnWithABareMajority() {
     for (int seed = 1; seed <= SEEDS; seed++) {

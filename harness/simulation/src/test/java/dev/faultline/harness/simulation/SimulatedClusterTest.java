@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The bundled server on machines that are made up. */
@@ -87,6 +88,7 @@ class SimulatedClusterTest {
     assertThat(exits).isEmpty();
   }
 
+  @Tag("nightly")
   @Test
   void newMembersInPlaceOfAllHaveEveryWrite() {
     invoke("n1", new Operation.Write("k", 7));

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that are hit when they have just reached a rare moment, or have just been elected. */
@@ -78,6 +79,7 @@ class TargetedFaultsTest {
     assertThat(cluster.moments()).containsKey(REPLACED);
   }
 
+  @Tag("nightly")
   @Test
   void nothingHappensIfTheFaultIsDisabled() {
     SimulatedCluster cluster = cluster(0);
@@ -85,6 +87,7 @@ class TargetedFaultsTest {
     assertThat(cluster.moments()).doesNotContainKey(REPLACED);
   }
 
+  @Tag("nightly")
   @Test
   void allIsWellSoonAfterFaultsEnd() {
     SimulatedCluster cluster = cluster(1);

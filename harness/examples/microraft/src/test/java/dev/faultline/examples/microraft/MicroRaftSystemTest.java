@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MicroRaftSystemTest {
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"register", "append", "wr"})
   void aShortHuntFindsNothing(String workload) throws Exception {

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>This test fails once that is mended. It can go then.
  */
+@Tag("nightly")
 class StuckFollowerTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");

@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -397,6 +398,7 @@ class SqlDriverTest {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aFailedCommitIsDefiniteOnlyIfItWasRolledBack() {
     assertThat(writeThrough(failingAtCommit("40001"))).isInstanceOf(Outcome.Fail.class);

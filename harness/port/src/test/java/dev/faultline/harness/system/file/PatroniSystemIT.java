@@ -10,9 +10,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The built-in system {@code patroni}. Reading its file may download the JDBC driver. */
+@Tag("nightly")
 class PatroniSystemIT {
 
   @Test

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class FakeTimeTest {
   }
 
   /** Where numbers are written with a comma, a point ends them. */
+  @Tag("nightly")
   @Test
   void fractionsCountInEveryLocale() throws Exception {
     FakeTime clock = clock(Map.of("LOCPATH", germanLocale().toString(), "LC_ALL", "de_DE.UTF-8"));

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +88,7 @@ class ConfinementIT {
     return files;
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource
   void aProgramChangesNothingOutsideItsDataDirectory(Confinement confinement) throws Exception {
@@ -114,6 +116,7 @@ class ConfinementIT {
     }
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource
   void filesInTemporaryDirectoriesDoNotReachTheNextRun(Confinement confinement) throws IOException {
@@ -143,6 +146,7 @@ class ConfinementIT {
     assertThat(shell(confinement, script)).isEqualTo("new\n");
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @EnumSource
   void refusalsDoNotFloodTheLog(Confinement confinement) throws IOException {
@@ -192,6 +196,7 @@ class ConfinementIT {
   }
 
   /** The other tests cover an ordinary user when the suite is not run as root. */
+  @Tag("nightly")
   @Test
   void anOrdinaryUserIsConfinedToo() throws Exception {
     assumeTrue(Files.getAttribute(root, "unix:uid").equals(0), "changing the user requires root");

@@ -36,6 +36,7 @@ class ConformanceIT {
 
   @TempDir private Path folder;
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -78,6 +79,7 @@ class ConformanceIT {
   }
 
   /** Not compared with the kernel, because the first process of a container may not reap. */
+  @Tag("nightly")
   @Test
   void anOrphanDisappearsWhenItExits() throws IOException {
     String script =
@@ -92,6 +94,7 @@ class ConformanceIT {
         .isEqualTo("running\ngone\n");
   }
 
+  @Tag("nightly")
   @Test
   void theFastPathForGoMatchesTheKernel() throws IOException, InterruptedException {
     Path program = compileGo("fastpath");
@@ -200,6 +203,7 @@ class ConformanceIT {
         .contains("preempted a thread that was busy-waiting", "flag 1, ");
   }
 
+  @Tag("nightly")
   @Test
   void goroutinesThatNeverBlockArePreempted() throws Exception {
     String program = compileGo("preemption").toString();
@@ -212,6 +216,7 @@ class ConformanceIT {
     assertThat(OneProgram.run(folder, 1, program)).isEqualTo(first);
   }
 
+  @Tag("nightly")
   @Test
   void pollingAdvancesTimeInGrowingSteps() throws IOException, InterruptedException {
     AtomicInteger calls = new AtomicInteger();
@@ -256,6 +261,7 @@ class ConformanceIT {
     assertThat(OneProgram.run(folder, 1, program, "50").possibleCause()).isNull();
   }
 
+  @Tag("nightly")
   @Test
   void rdtscReturnsVirtualTime() throws IOException, InterruptedException {
     String program = compile("tsc").toString();
@@ -269,6 +275,7 @@ class ConformanceIT {
     assertThat(OneProgram.run(folder, 1, program)).isEqualTo(first);
   }
 
+  @Tag("nightly")
   @Test
   void theSeedDeterminesRdrandAndRdseed() throws IOException, InterruptedException {
     String program = compile("rdrand").toString();

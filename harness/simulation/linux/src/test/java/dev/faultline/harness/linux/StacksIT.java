@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +56,7 @@ class StacksIT {
     return stack.stream().map(StackFrame::function).toList();
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"-O0", "-O2 -fomit-frame-pointer", "-O2 -static"})
   void unwindsCThroughSignalHandlersAndLibraries(String options) throws Exception {
@@ -99,6 +101,7 @@ class StacksIT {
         .startsWith("leaf: sleep(10); // LEAF", "with_alloca: leaf(); // ALLOCA");
   }
 
+  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(strings = {"-ldflags=-s -w", "-ldflags=-s -w -linkmode=external"})
   void matchesGosRuntimeInAStrippedProgram(String option) throws Exception {

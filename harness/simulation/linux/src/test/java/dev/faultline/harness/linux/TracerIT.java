@@ -90,6 +90,7 @@ class TracerIT {
         .containsOnlyOnce("main", "sleeper", "show_result");
   }
 
+  @Tag("nightly")
   @Test
   void stoppingTheFastPathDoesNotChangeARunOfGo() throws Exception {
     Path program = folder.resolve("fastpath");

@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("nightly")
 class DatagramsIT {
 
   private static final int PORT = 30_000;
@@ -166,7 +167,6 @@ class DatagramsIT {
     return printed.stream().filter(line -> !line.startsWith("[")).map(Integer::valueOf).toList();
   }
 
-  @Tag("nightly")
   @Test
   void aSeedDecidesWhichAreLostAndWhichComeTwice() throws Exception {
     Map<SimulatorFault, Double> faults =

@@ -3,10 +3,12 @@ package dev.faultline.harness.unmodified;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A simulated process runs its shutdown hooks when it ends by itself, as any JVM. */
+@Tag("nightly")
 class ExitHooksIT {
 
   @TempDir Path directory;

@@ -14,10 +14,12 @@ import java.util.logging.ConsoleHandler;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the JDK keeps once for a JVM, and programs change, each process has for itself. */
+@Tag("nightly")
 class GlobalsIT {
 
   @TempDir Path directory;

@@ -143,6 +143,7 @@ class IsolationIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aSimulatedProcessReachesNothingOutside() throws Exception {
     Path foreign = Files.writeString(directory.resolve("foreign"), "as it was");
@@ -329,6 +330,7 @@ class IsolationIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void theNextRunHasTheMemoryOfTheLast() throws Exception {
     assertThat(SimulatedProgram.runTwice(Keeper.class, 1, directory))
@@ -337,6 +339,7 @@ class IsolationIT {
   }
 
   /** As a hunt makes them; what it finds is run again in a JVM that is new. */
+  @Tag("nightly")
   @Test
   void aRunIsTheSameAfterAnotherInOneJvm() throws Exception {
     List<String> both = SimulatedProgram.runTwice(Race.class, 1, directory);
@@ -381,6 +384,7 @@ class IsolationIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void theNextRunIsAnsweredToo() throws Exception {
     List<String> both = SimulatedProgram.runTwice(Asker.class, 1, directory);
@@ -430,6 +434,7 @@ class IsolationIT {
     }
   }
 
+  @Tag("nightly")
   @Test
   void aProgramSeesNothingOfTheJvmThatSimulatesIt() throws Exception {
     assertThat(SimulatedProgram.run(Observer.class, 1, directory))

@@ -17,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the JVM links once for a class is right for each of the processes that share it. */
+@Tag("nightly")
 class LinkedOnceIT {
 
   @TempDir Path directory;

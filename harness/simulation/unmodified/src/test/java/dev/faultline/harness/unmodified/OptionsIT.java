@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A simulated process has the options of its command that change what a program does. */
+@Tag("nightly")
 class OptionsIT {
 
   @TempDir Path directory;
@@ -108,7 +109,6 @@ class OptionsIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void previewsAreThereForThoseWhoEnableThem() throws Exception {
     String classes = sum().toString();

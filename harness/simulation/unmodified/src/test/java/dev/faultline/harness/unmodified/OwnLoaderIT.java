@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A server's own loader reads its files inside a lock, and other threads read them too. The JVM
  * cannot let others go on while it asks the loader for a class.
  */
+@Tag("nightly")
 class OwnLoaderIT {
 
   @TempDir Path directory;

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * A simulated process begins and ends as a JVM does, and finds what a JVM of its own would have.
  */
+@Tag("nightly")
 class ProcessIT {
 
   @TempDir Path directory;
@@ -252,7 +253,6 @@ class ProcessIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void resourcesOfAKilledProcessAreAvailableAfterARestart() throws Exception {
     assertThat(

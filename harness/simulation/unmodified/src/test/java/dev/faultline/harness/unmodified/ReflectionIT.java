@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Reflection tells of methods in one order. The JVM has another one each time, and a program that
  * looks for a method takes more steps or fewer, and so loses its turn elsewhere.
  */
+@Tag("nightly")
 class ReflectionIT {
 
   @TempDir Path directory;
@@ -87,7 +88,6 @@ class ReflectionIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void classesOfLambdasHaveTheSameNamesInEachJvm() throws Exception {
     List<String> first =

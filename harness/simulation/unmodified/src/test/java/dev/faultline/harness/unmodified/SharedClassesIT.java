@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes share classes, and each finds them as if it had loaded them for itself. */
+@Tag("nightly")
 class SharedClassesIT {
 
   @TempDir Path directory;
@@ -224,7 +225,6 @@ class SharedClassesIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void aThreadMayStayAwayWhileOthersServeRequests() throws Exception {
     Path racing = Files.createDirectory(directory.resolve("racing"));
@@ -270,7 +270,6 @@ class SharedClassesIT {
     }
   }
 
-  @Tag("nightly")
   @Test
   void aThreadMayStayAwayBetweenTwoAccessesToAPlainField() throws Exception {
     Path absent = Files.createDirectory(directory.resolve("absent"));

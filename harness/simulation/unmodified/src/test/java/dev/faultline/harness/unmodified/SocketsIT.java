@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import jdk.net.ExtendedSocketOptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Simulated sockets do what those of a JVM on Linux do: the expected lines are what it prints. */
+@Tag("nightly")
 class SocketsIT {
 
   @TempDir Path directory;
