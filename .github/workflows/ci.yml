@@ -3,10 +3,48 @@ name: ci
 on:
   push:
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 
 jobs:
-  verify:
-    runs-on: ubuntu-latest
+  full-build:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 75
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
+      - uses: mamba-org/setup-micromamba@v2
+      # Ubuntu forbids the user namespaces in which an ordinary user's simulated programs are confined.
+      - run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      # The script installs servers such as etcd, and the tests of SSH hosts and disks need root.
+      - run: sudo env "PATH=$PATH" "JAVA_HOME=$JAVA_HOME" .ci/${{ github.event_name == 'schedule' && 'systems' || 'run' }}
+      - uses: actions/upload-artifact@v4
+        if: failure()
+        with:
+          name: reports
+          path: |
+            results/runs
+            **/target/*-reports
+
+  jdk-21:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "21"
+          cache: maven
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq etcd-server etcd-client
+      - run: ./mvnw verify
+
+  findings:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
@@ -15,10 +53,5 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq etcd-client
-      - run: .ci/run
-      - uses: actions/upload-artifact@v4
-        if: failure()
-        with:
-          name: runs
-          path: results/runs
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq etcd-server
+      - run: docs/findings/replay

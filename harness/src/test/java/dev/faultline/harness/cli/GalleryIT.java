@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.faultline.harness.cli.CommandLineFixture.Ran;
-import dev.faultline.harness.system.machine.Program;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,31 +29,39 @@ class GalleryIT {
   @Test
   void postgresqlIsSerializable() throws IOException {
     assumeTrue(Files.isDirectory(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
-    letOthersIn();
-    assertValid("postgresql", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");
+    letOthersIn(directory);
+    assertValid(
+        directory, "postgresql", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");
   }
 
   @Test
   void postgresqlIsSerializableWhileItsStandbyCopiesIt() throws IOException {
     assumeTrue(Files.isDirectory(Path.of("/usr/lib/postgresql")), "PostgreSQL is not installed");
-    letOthersIn();
-    assertValid("postgresql-standby", "--arguments=takeover=600", "--duration=5s");
+    letOthersIn(directory);
+    assertValid(directory, "postgresql-standby", "--arguments=takeover=600", "--duration=5s");
   }
 
   @Test
   void zookeeperIsLinearizableAfterSync() {
-    assertValid("zookeeper", "--faults=kill,partition", "--every=4s", "--for=2s", "--duration=11s");
+    assertValid(
+        directory,
+        "zookeeper",
+        "--faults=kill,partition",
+        "--every=4s",
+        "--for=2s",
+        "--duration=11s");
   }
 
   @Test
   void kafkaLosesNothingThatItsReplicasHave() {
-    assertValid("kafka", "--faults=kill,partition", "--every=6s", "--for=4s", "--duration=15s");
+    assertValid(
+        directory, "kafka", "--faults=kill,partition", "--every=6s", "--for=4s", "--duration=15s");
   }
 
   @Test
   void redisIsLinearizableUntilAFailover() {
     assumeTrue(Files.exists(Path.of("/usr/bin/redis-sentinel")), "Redis is not installed");
-    assertValid("redis", "--arguments=takeover=600", "--duration=5s");
+    assertValid(directory, "redis", "--arguments=takeover=600", "--duration=5s");
   }
 
   @Test
@@ -63,53 +70,23 @@ class GalleryIT {
         Files.exists(Path.of("/usr/sbin/mariadbd"))
             && Files.exists(Path.of("/usr/lib/galera/libgalera_smm.so")),
         "MariaDB with Galera is not installed");
-    letOthersIn();
-    assertValid("mariadb-galera", "--duration=5s");
+    letOthersIn(directory);
+    assertValid(directory, "mariadb-galera", "--duration=5s");
   }
 
   @Test
   void natsKeepsItsMessagesWhenServersAreKilled() {
     assumeTrue(Files.exists(Path.of("/usr/sbin/nats-server")), "NATS is not installed");
-    assertValid("nats", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");
-  }
-
-  @Test
-  void consulIsLinearizableWhenItsLeaderIsKilled() {
-    assumeInstalled("consul");
-    assertValid("consul", "--faults=kill:leader", "--every=5s", "--for=3s", "--duration=8s");
-  }
-
-  @Test
-  void mongodbIsolatesSnapshotsAcrossElections() {
-    assumeInstalled("mongod");
-    assertValid("mongodb", "--workload=append", "--faults=step-up", "--every=4s", "--duration=8s");
-  }
-
-  @Test
-  void aValkeyClusterIsLinearizableAcrossManualFailovers() {
-    assumeInstalled("valkey-server");
-    assertValid("valkey-cluster", "--faults=failover", "--every=4s", "--duration=6s");
-  }
-
-  @Test
-  void patroniIsSerializable() throws IOException {
-    assumeInstalled("patroni");
-    assumeInstalled("etcd");
-    letOthersIn();
-    assertValid("patroni", "--faults=none", "--duration=8s");
-  }
-
-  private static void assumeInstalled(String program) {
-    assumeTrue(new Program(program, "").onPath().isPresent(), program + " is not installed");
+    assertValid(directory, "nats", "--faults=kill", "--every=4s", "--for=1s", "--duration=8s");
   }
 
   /** Servers that refuse to run as root have to reach the run's directory. */
-  private void letOthersIn() throws IOException {
+  static void letOthersIn(Path directory) throws IOException {
     Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   /** On a busy machine a fault may be over before it was seen; such a run proves nothing. */
-  private void assertValid(String system, String... options) {
+  static void assertValid(Path directory, String system, String... options) {
     List<String> words = new ArrayList<>(List.of("run", "--system", system, "--progress=plain"));
     words.add("--out=" + directory.resolve("runs"));
     words.addAll(List.of(options));
@@ -132,6 +109,7 @@ class GalleryIT {
   @Test
   void aServerWithADatabaseIsSimulatedFromItsSource() {
     assertValid(
+        directory,
         System.getProperty("faultline.home") + "/harness/examples/http-h2/store.yaml",
         "--cluster=simulated",
         "--nodes=2",

@@ -258,7 +258,7 @@ class SshRunIT {
     HarnessProcess harness =
         run("--faults=slow", "--every=3s", "--fault-duration=2s", "--duration=12s");
     int status = harness.status();
-    assumeFalse(harness.err().contains("kernel cannot delay packets"), harness.err());
+    assumeFalse(harness.err().contains("kernel cannot delay packets"), "this kernel has no netem");
     assertThat(status).as(harness.said()).isZero();
   }
 
