@@ -2,6 +2,14 @@
 # chaos/nightly.yaml. A last job merges the results.
 # Faultline is built from source. Set the CI/CD variable FAULTLINE_REPOSITORY to the Git URL of a copy of it.
 # Optionally, FAULTLINE_REF pins a commit.
+#
+# A hunt or simulated run of a Linux program needs system calls that Docker's default seccomp profile forbids. A job
+# cannot change that, so add these lines to the runner's config.toml:
+#
+#   [runners.docker]
+#     cap_add = ["SYS_PTRACE"]
+#     security_opt = ["seccomp:unconfined", "apparmor:unconfined"]
+#     shm_size = 2147483648 # Simulated disks are in /dev/shm.
 stages: [shards, merge]
 
 .faultline:

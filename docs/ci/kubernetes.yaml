@@ -34,7 +34,12 @@ spec:
       containers:
         - name: faultline
           image: maven:3-eclipse-temurin-25 # Any image with Git, JDK 25.0.3 or later, and your build tools.
-          securityContext: {runAsNonRoot: true, runAsUser: 1000}
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 1000
+            # Only hunts and simulated runs of Linux programs need these two. Remove them for other campaigns.
+            seccompProfile: {type: Unconfined}
+            appArmorProfile: {type: Unconfined} # Kubernetes 1.30 or later.
           envFrom:
             - configMapRef: {name: faultline}
           env:
@@ -57,7 +62,11 @@ spec:
           volumeMounts:
             - name: results
               mountPath: /results
+            - name: shm # Simulated disks are in /dev/shm, which has only 64 MB by default.
+              mountPath: /dev/shm
       volumes:
+        - name: shm
+          emptyDir: {medium: Memory}
         - name: results
           persistentVolumeClaim:
             claimName: faultline # Must be ReadWriteMany if the pods run on several machines.

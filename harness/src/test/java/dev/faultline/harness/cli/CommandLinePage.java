@@ -175,7 +175,10 @@ final class CommandLinePage {
             case "seed" -> "The seed of the hunt.";
             case "runs" -> "The number of runs, including those before `--resume`.";
             case "invalidRuns" -> "The number of runs with a violation that is not accepted.";
-            case "unknownRuns" -> "The number of inconclusive runs.";
+            case "unknownRuns" ->
+                "The number of inconclusive runs, other than the `weak` ones under `evidence`.";
+            case "evidence" ->
+                "The number of `conclusive` runs and the kinds of `faults` in them; the number of `weak` runs, in which a fault had no effect or too little succeeded, and the `reason` for the first.";
             case "operations" -> "The number of client operations in all runs.";
             case "huntedMillis" -> "The real time spent, in milliseconds.";
             case "simulatedMillis" -> "The simulated time of all runs, in milliseconds.";
