@@ -96,7 +96,10 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable HuntEvidence tested;
 
-  /** The {@linkplain Hunt#fingerprint fingerprint}; null after a merge, and from older releases. */
+  /**
+   * The {@linkplain Hunt#fingerprint fingerprint}, after a merge that of the first shard; null in
+   * hunts that older releases stored.
+   */
   @JsonProperty(value = "fingerprint", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable String fingerprint;
@@ -177,6 +180,7 @@ public final class HuntRecord {
   /** Adds the results of another shard of the same hunt. */
   void add(HuntRecord other) {
     totals = totals.and(other.totals);
+    fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
     tested = other.tested == null ? tested : evidence().and(other.tested);
     counted = other.counted == null ? counted : exercised().and(other.counted);
     figures.add(other.figures);

@@ -46,7 +46,10 @@ class HuntCommandTest {
     Ran again = run(words(command + " --progress none --out " + directory));
     assertThat(again.out()).containsIgnoringWhitespaces(lines.get(1).split(": ", 2)[1]);
 
-    hunt(new String[] {"--duration", "1s", "--rate", "50"}, "--runs", "1");
+    hunt(
+        new String[] {"--duration", "1s", "--rate", "50", "--faults", "none", "--seed", "1"},
+        "--runs",
+        "1");
     assertThat(others).doesNotExist();
   }
 
@@ -102,7 +105,11 @@ class HuntCommandTest {
     Files.writeString(
         directory.resolve("regressions.txt"),
         run + " --seed 1  # build 00c0ffee: lost\n" + run + " --seed 2  # lost\n");
-    Ran hunt = hunt(new String[] {"--duration", "1s", "--rate", "50"}, "--runs", "1");
+    Ran hunt =
+        hunt(
+            new String[] {"--duration", "1s", "--rate", "50", "--faults", "none", "--seed", "1"},
+            "--runs",
+            "1");
     assertThat(hunt.err())
         .containsIgnoringWhitespaces(
             "replayed 2 of 2 runs",
@@ -119,7 +126,11 @@ class HuntCommandTest {
         ./faultline run --system zookeeper:3.9.3 --cluster simulated --seed 1
         ./faultline run --system raft-server --cluster simulated --seed 1
         """);
-    Ran hunt = hunt(new String[] {"--duration", "1s", "--rate", "50"}, "--runs", "1");
+    Ran hunt =
+        hunt(
+            new String[] {"--duration", "1s", "--rate", "50", "--faults", "none", "--seed", "1"},
+            "--runs",
+            "1");
     assertThat(hunt.err()).doesNotContain("regression run");
     assertThat(hunt.out()).contains("1 run in ");
     assertThat(hunt.status()).isZero();
