@@ -11,6 +11,16 @@ if [ -z "${HOME:-}" ]; then
   export HOME
 fi
 
+# In an ASCII-only locale, as under cron, the JVM cannot open paths with non-ASCII characters. Switch to UTF-8.
+case $(locale charmap 2>/dev/null) in
+  ANSI_X3.4-1968 | US-ASCII)
+    if locale -a 2>/dev/null | grep -qix 'c\.utf-\{0,1\}8'; then
+      LC_ALL=C.UTF-8
+      export LC_ALL
+    fi
+    ;;
+esac
+
 # jdk_version DIRECTORY: prints the Java version as a number (25000003 for 25.0.3), or nothing if there is no Java.
 jdk_version() {
   [ -x "$1/bin/${jdk_program:-java}" ] && [ -r "$1/release" ] || return 0
