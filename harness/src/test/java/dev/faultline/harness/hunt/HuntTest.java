@@ -91,7 +91,8 @@ class HuntTest {
   void findsNothingInASoundServer() throws Exception {
     List<HuntedRun> runs = hunt(SHORT, 12, false, 2);
     assertThat(runs).hasSize(12);
-    assertThat(runs).allSatisfy(run -> assertThat(run.run().verdict()).isEqualTo(Verdict.valid()));
+    assertThat(runs)
+        .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue());
   }
 
   @Test

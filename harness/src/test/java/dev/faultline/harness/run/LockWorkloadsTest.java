@@ -34,8 +34,7 @@ class LockWorkloadsTest {
   void holdAsLongAsNobodySleepsOrTokensAreShown(String workload, String locking, String sleepers)
       throws Exception {
     assertThat(hunt(workload, Map.of("locking", locking, "sleepers", sleepers), 4))
-        .allSatisfy(
-            run -> assertThat(run.run().verdict()).as(run.summary()).isEqualTo(Verdict.valid()));
+        .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue());
   }
 
   /** In this run, every client that wins the lock during the faults loses the response. */
@@ -66,8 +65,7 @@ class LockWorkloadsTest {
   @Test
   void leadersFollowEachOther() throws Exception {
     assertThat(hunt("election", Map.of(), 4))
-        .allSatisfy(
-            run -> assertThat(run.run().verdict()).as(run.summary()).isEqualTo(Verdict.valid()));
+        .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue());
   }
 
   @Tag("nightly")

@@ -2,7 +2,6 @@ package dev.faultline.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.kafka.KafkaChecker;
 import dev.faultline.harness.hunt.HuntedRun;
 import java.util.Map;
@@ -18,8 +17,7 @@ class LogWorkloadsTest {
   @ValueSource(strings = {"log", "log-transactions"})
   void areWholeOnAServerThatKeepsItsWord(String workload) throws Exception {
     assertThat(ShortHunt.of(3, Map.of("workload", workload, "duration", "15s")))
-        .allSatisfy(
-            run -> assertThat(run.run().verdict()).as(run.summary()).isEqualTo(Verdict.valid()));
+        .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue());
   }
 
   @ParameterizedTest

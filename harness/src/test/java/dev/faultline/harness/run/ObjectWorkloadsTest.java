@@ -19,8 +19,8 @@ class ObjectWorkloadsTest {
   @ValueSource(strings = {"set", "counter", "queue", "bank", "unique-ids"})
   void holdOnASoundServer(String workload) throws Exception {
     assertThat(hunt(workload, Map.of(), 6))
-        .extracting(run -> run.run().verdict())
-        .containsOnly(Verdict.valid());
+        .extracting(run -> run.run().foundNothing())
+        .containsOnly(true);
   }
 
   @ParameterizedTest

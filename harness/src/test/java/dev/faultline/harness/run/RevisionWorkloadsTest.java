@@ -23,8 +23,8 @@ class RevisionWorkloadsTest {
   @ValueSource(strings = {"watch", "configuration", "discovery", "requests"})
   void holdOnASoundServer(String workload) throws Exception {
     assertThat(hunt(workload, Map.of(), 6))
-        .extracting(run -> run.run().verdict())
-        .containsOnly(Verdict.valid());
+        .extracting(run -> run.run().foundNothing())
+        .containsOnly(true);
   }
 
   @ParameterizedTest

@@ -2,7 +2,6 @@ package dev.faultline.harness.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.hunt.HuntedRun;
 import java.util.List;
 import java.util.Map;
@@ -30,8 +29,7 @@ class SnapshotHuntTest {
                 "duration", "10s"));
 
     assertThat(runs)
-        .allSatisfy(
-            run -> assertThat(run.run().verdict()).as(run.summary()).isEqualTo(Verdict.valid()))
+        .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue())
         .anySatisfy(run -> assertThat(run.run().moments()).containsKey(moment));
   }
 }

@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryLines;
 import dev.faultline.harness.Seed;
@@ -32,7 +31,8 @@ class MicroRaftSystemTest {
   @ValueSource(strings = {"register", "append", "wr"})
   void aShortHuntFindsNothing(String workload) throws Exception {
     List<HuntedRun> runs = hunt(workload, 5);
-    assertThat(runs).allSatisfy(run -> assertThat(run.run().verdict()).isEqualTo(Verdict.valid()));
+    assertThat(runs)
+        .allSatisfy(run -> assertThat(run.run().foundNothing()).as(run.summary()).isTrue());
   }
 
   /** Another JVM has other identity hash codes, and other orders of {@code Set.of}. */
