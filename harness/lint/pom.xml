@@ -20,7 +20,7 @@
 
   <properties>
     <!-- .ci/lint narrows the files, and names the source folders in which javac finds the other classes. -->
-    <lint.files>%regex[.*/src/(main|test)/java/.*[.]java]</lint.files>
+    <lint.files>.*/src/(main|test)/java/.*[.]java</lint.files>
     <lint.sourcepath>${project.basedir}</lint.sourcepath>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -124,7 +124,7 @@
                 <root>${project.basedir}/../..</root>
               </compileSourceRoots>
               <includes>
-                <include>${lint.files}</include>
+                <include>%regex[${lint.files}]</include>
               </includes>
               <!-- Skip build output and standalone projects. -->
               <excludes>
@@ -142,7 +142,7 @@
                 <!-- Disable the checks for restricted methods and unnamed variables, which are newer than Java 21, the
                      oldest supported version. -->
                 <arg>-Xlint:-restricted</arg>
-                <arg>-Xplugin:ErrorProne -Xep:AvoidCommonTypeNames:OFF -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*${lint.files}).* -Xep:AvoidCommonTypeNames:OFF -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
