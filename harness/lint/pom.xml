@@ -19,9 +19,8 @@
   <description>Checks all modules with Error Prone and NullAway in one pass. Not released.</description>
 
   <properties>
-    <!-- .ci/lint narrows the files, and names the source folders in which javac finds the other classes. -->
+    <!-- .ci/lint narrows the files, and copies all sources to target/unchecked, where javac finds the other classes. -->
     <lint.files>.*/src/(main|test)/java/.*[.]java</lint.files>
-    <lint.sourcepath>${project.basedir}</lint.sourcepath>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
@@ -134,15 +133,15 @@
               </excludes>
               <createMissingPackageInfoClass>false</createMissingPackageInfoClass>
               <compilerArgs combine.children="append">
-                <arg>--source-path=${lint.sourcepath}</arg>
+                <arg>--source-path=${project.build.directory}/unchecked</arg>
                 <arg>-implicit:none</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <!-- Disable the checks for restricted methods and unnamed variables, which are newer than Java 21, the
                      oldest supported version. -->
-                <arg>-Xlint:-restricted</arg>
-                <arg>-Xplugin:ErrorProne -XepExcludedPaths:(?!.*${lint.files}).* -Xep:AvoidCommonTypeNames:OFF -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
+                <arg>-Xlint:-restricted,-path</arg>
+                <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/unchecked/.* -Xep:AvoidCommonTypeNames:OFF -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Spec</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>
