@@ -20,6 +20,8 @@ import java.util.function.Function;
  * @param entries indexes in the replicated log, which Paxos calls slots
  * @param revisions revisions of the key-value store
  * @param values the values that clients observed, by key; JSON null for an absent key
+ * @param formerly the kind under which earlier releases reported the same evidence, so that their
+ *     identifiers still match; empty if it is the same, or follows from the current kind
  */
 public record About(
     String which,
@@ -27,7 +29,8 @@ public record About(
     List<Long> terms,
     List<Long> entries,
     List<Long> revisions,
-    Map<String, Json> values) {
+    Map<String, Json> values,
+    String formerly) {
 
   /** The empty subject, for a finding that involves only its key and its operations. */
   public static final About NOTHING =
@@ -41,28 +44,43 @@ public record About(
     values = Collections.unmodifiableMap(new LinkedHashMap<>(values));
   }
 
+  /** Creates the subject of a finding whose kind has not changed between releases. */
+  public About(
+      String which,
+      List<String> nodes,
+      List<Long> terms,
+      List<Long> entries,
+      List<Long> revisions,
+      Map<String, Json> values) {
+    this(which, nodes, terms, entries, revisions, values, "");
+  }
+
+  public About withFormerly(String kind) {
+    return new About(which, nodes, terms, entries, revisions, values, kind);
+  }
+
   public About withWhich(String other) {
-    return new About(other, nodes, terms, entries, revisions, values);
+    return new About(other, nodes, terms, entries, revisions, values, formerly);
   }
 
   public About withNodes(String... others) {
-    return new About(which, List.of(others), terms, entries, revisions, values);
+    return new About(which, List.of(others), terms, entries, revisions, values, formerly);
   }
 
   public About withTerms(long... others) {
-    return new About(which, nodes, list(others), entries, revisions, values);
+    return new About(which, nodes, list(others), entries, revisions, values, formerly);
   }
 
   public About withEntries(long... others) {
-    return new About(which, nodes, terms, list(others), revisions, values);
+    return new About(which, nodes, terms, list(others), revisions, values, formerly);
   }
 
   public About withRevisions(long... others) {
-    return new About(which, nodes, terms, entries, list(others), values);
+    return new About(which, nodes, terms, entries, list(others), values, formerly);
   }
 
   public About withValues(Map<String, Json> others) {
-    return new About(which, nodes, terms, entries, revisions, others);
+    return new About(which, nodes, terms, entries, revisions, others, formerly);
   }
 
   /** Returns a copy that also records {@code value} for {@code key}. */
@@ -85,6 +103,7 @@ public record About(
     members.put("entries", array(entries, Json::of));
     members.put("revisions", array(revisions, Json::of));
     members.put("values", new Json.Obj(values));
+    members.put("formerly", Json.of(formerly));
     members.values().removeAll(List.of(Json.of(""), Json.array(), new Json.Obj(Map.of())));
     return new Json.Obj(members);
   }
@@ -103,7 +122,8 @@ public record About(
         numbers(stored, "terms"),
         numbers(stored, "entries"),
         numbers(stored, "revisions"),
-        Members.member(stored, "values") instanceof Json.Obj(var values) ? values : Map.of());
+        Members.member(stored, "values") instanceof Json.Obj(var values) ? values : Map.of(),
+        Members.text(stored, "formerly"));
   }
 
   private static List<Long> numbers(Json stored, String name) {

@@ -1,14 +1,22 @@
 package dev.faultline.results;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
+import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
 import dev.faultline.checkers.commands.CommandsChecker;
-import dev.faultline.checkers.logs.CrashMessage;
+import dev.faultline.checkers.logs.ExitCause;
 import dev.faultline.checkers.logs.LogsChecker;
 import dev.faultline.checkers.recovery.RecoveryChecker;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,13 +27,22 @@ import java.util.stream.Stream;
  * The identity of a finding, without its seed, times, nodes, keys and values. Two runs of one
  * system and workload whose findings have the same kind probably show the same bug. Immutable.
  *
- * <p>Both components are stored and feed the {@code F-...} identifiers, so they never change when a
- * message is reworded. Show {@link #title} and {@link #displayName} to people.
+ * <p>The checker and the violation are stored and feed the {@code F-...} identifiers, so they never
+ * change when a message is reworded. Show {@link #title} and {@link #displayName} to people.
  *
  * @param violation the checker's word for the anomaly, then optionally a colon and which instance
  *     it is: {@code stale-read}, {@code exited unasked: leader-completeness}
+ * @param formerly the violation under which earlier releases reported the same evidence, if that
+ *     does not follow from the current one; otherwise empty. It is an alias, and does not affect
+ *     equality.
  */
-public record FindingKind(String checker, String violation) {
+public record FindingKind(
+    String checker,
+    String violation,
+    @JsonProperty(isRequired = OptBoolean.FALSE)
+        @JsonSetter(nulls = Nulls.AS_EMPTY)
+        @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        String formerly) {
 
   /** The part of an invariant violation that describes the particular breach. */
   private static final Pattern PARTICULARS = Pattern.compile(", but .*", Pattern.DOTALL);
@@ -39,17 +56,12 @@ public record FindingKind(String checker, String violation) {
       List.of("revisions", "linearizable", "replicas");
 
   private static final String EXITED = LogsChecker.Trouble.EXITED.word();
+  private static final String RECORDED = CommandsChecker.Failure.BROKEN_HISTORY.word();
   private static final String NOT_RECOVERED = RecoveryChecker.Failure.NOT_RECOVERED.word();
 
   /** Checkers whose findings carry the name of an assertion, a test command or a rule. */
   private static final List<String> NAMED_BY_USERS =
       List.of(AssertionsChecker.NAME, CommandsChecker.NAME, "rules");
-
-  /** How the reason of a crash begins: with a Java class name, or with a preceding power loss. */
-  private static final Pattern CRASH_REASON =
-      Pattern.compile(
-          "(?:[\\w#$]+\\.)*[A-Z][\\w#$]*(?:Exception|Error)\\b|(?:[\\w#]+\\.)+[A-Z]|it had lost its power|"
-              + CrashMessage.PREFIX);
 
   /** The keys that an UNKNOWN result lists because none of their final reads succeeded. */
   private static final Pattern UNREAD_KEYS =
@@ -62,6 +74,10 @@ public record FindingKind(String checker, String violation) {
   public FindingKind {
     Objects.requireNonNull(checker, "checker");
     violation = EarlierKinds.today(checker, violation);
+  }
+
+  public FindingKind(String checker, String violation) {
+    this(checker, violation, "");
   }
 
   /** Returns the kind that {@link #toString} returned, perhaps in an earlier release. */
@@ -82,14 +98,17 @@ public record FindingKind(String checker, String violation) {
 
   /** Returns the kind of every violation in {@code results}, the most important first. */
   public static List<FindingKind> allIn(List<CheckResult> results) {
-    return results.stream()
+    // An alias must not accept a run in which the kind also occurs without that alias.
+    Map<FindingKind, FindingKind> kinds = new LinkedHashMap<>();
+    results.stream()
         .filter(result -> result.verdict() instanceof Verdict.Invalid)
         .flatMap(result ->
             Stream.concat(
                 Stream.of(of(result)),
                 result.violations().stream().map(finding -> of(result, finding))))
-        .distinct()
-        .toList();
+        .forEach(kind ->
+            kinds.merge(kind, kind, (first, next) -> next.formerly.isEmpty() ? next : first));
+    return List.copyOf(kinds.values());
   }
 
   private static FindingKind of(CheckResult result, Finding finding) {
@@ -98,7 +117,10 @@ public record FindingKind(String checker, String violation) {
         finding.kind().isEmpty()
             ? EarlierKinds.of(result, finding)
             : finding.kind() + (which.isEmpty() ? "" : ": " + named(result.checker(), which));
-    return new FindingKind(result.checker(), kind);
+    String former = finding.about().formerly();
+    boolean keepsSymptom = !former.isEmpty() && !former.contains(": ") && !which.isEmpty();
+    return new FindingKind(
+        result.checker(), kind, withoutParticulars(keepsSymptom ? former + ": " + which : former));
   }
 
   /**
@@ -106,6 +128,9 @@ public record FindingKind(String checker, String violation) {
    * condition in parentheses; only the condition is normalized.
    */
   private static String named(String checker, String which) {
+    if (checker.equals("logs") && ExitCause.of(which) == ExitCause.EXIT_CODE) {
+      return which;
+    }
     if (!isNamedByUsers(checker)) {
       return withoutParticulars(which);
     }
@@ -128,6 +153,24 @@ public record FindingKind(String checker, String violation) {
   }
 
   /**
+   * Reports whether {@code other} is the same finding, even if an earlier release stored one of the
+   * two. Exits that only a last log line identifies all match, because that line can depend on
+   * timing.
+   */
+  public boolean matches(FindingKind other) {
+    return checker.equals(other.checker)
+        && (violation.equals(other.violation)
+            || wasStoredAs(other)
+            || other.wasStoredAs(this)
+            || (has(ExitCause.LAST_LINE) && other.has(ExitCause.LAST_LINE)));
+  }
+
+  private boolean wasStoredAs(FindingKind other) {
+    return (!formerly.isEmpty() && new FindingKind(checker, formerly).equals(other))
+        || (exitCause().isPresent() && broaderViolations().contains(other.violation));
+  }
+
+  /**
    * Reports whether {@code other} may be the same bug, even if its kind differs. One bug can appear
    * to clients in many ways, such as a stale read or a lost write, so any two kinds of one checker
    * resemble each other, unless their symptoms point to different causes. Crashes, assertions and
@@ -137,24 +180,53 @@ public record FindingKind(String checker, String violation) {
     return checker.equals(other.checker)
         && symptom().equals(other.symptom())
         && (!QUOTING_CHECKERS.contains(checker)
-            || violation.equals(other.violation)
+            || matches(other)
+            || (anomaly().equals(RECORDED) && other.anomaly().equals(RECORDED))
             || broaderViolations().contains(other.violation)
             || other.broaderViolations().contains(violation));
   }
 
   /** Reports whether this kind names a likely cause, or the message of a crash. */
   public boolean hasSymptom() {
-    return !symptom().isEmpty() || quotesCrash(EXITED) || quotesCrash(NOT_RECOVERED);
+    return !symptom().isEmpty() || has(ExitCause.MESSAGE) || hasHiddenCrash();
   }
 
-  /** Reports whether this is {@code kind}, followed by the crash message from a node's log. */
-  private boolean quotesCrash(String kind) {
-    return violation.startsWith(kind + ": " + CrashMessage.PREFIX);
+  /** Reports whether this kind says so little that unrelated bugs are likely to share it. */
+  public boolean fitsUnrelatedBugs() {
+    return violation.equals("no-order")
+        || violation.equals(NOT_RECOVERED)
+        || exitCause().filter(cause -> !cause.isSpecific()).isPresent();
+  }
+
+  /** Reports whether this kind names an invariant or a crash, which any workload can trigger. */
+  public boolean spansWorkloads() {
+    return exitCause().filter(ExitCause::isSpecific).isPresent();
+  }
+
+  private Optional<ExitCause> exitCause() {
+    return checker.equals("logs") && anomaly().equals(EXITED)
+        ? Optional.of(ExitCause.of(detail()))
+        : Optional.empty();
+  }
+
+  private boolean has(ExitCause cause) {
+    return exitCause().equals(Optional.of(cause));
+  }
+
+  private boolean hasHiddenCrash() {
+    return anomaly().equals(NOT_RECOVERED) && !detail().isEmpty();
+  }
+
+  private String anomaly() {
+    return violation.split(": ", 2)[0];
+  }
+
+  private String detail() {
+    return violation.substring(Math.min(violation.length(), anomaly().length() + 2));
   }
 
   private String symptom() {
-    String[] parts = violation.split(": ", 2);
-    return parts.length == 2 && CHECKERS_WITH_SYMPTOMS.contains(checker) ? parts[1] : "";
+    return CHECKERS_WITH_SYMPTOMS.contains(checker) ? detail() : "";
   }
 
   /**
@@ -167,30 +239,32 @@ public record FindingKind(String checker, String violation) {
 
   /** Returns the names under which earlier releases stored this kind. */
   public List<String> earlierViolations() {
-    return Stream.concat(
-            EarlierKinds.namesOf(checker, violation).stream(),
-            broaderViolations().stream()
-                .flatMap(broader ->
-                    Stream.concat(
-                        Stream.of(broader), EarlierKinds.namesOf(checker, broader).stream())))
-        .toList();
+    List<String> names = new ArrayList<>(EarlierKinds.namesOf(checker, violation));
+    if (!formerly.isEmpty()) {
+      FindingKind former = new FindingKind(checker, formerly);
+      names.add(former.violation);
+      names.addAll(former.earlierViolations());
+    }
+    for (String broader : broaderViolations()) {
+      names.add(broader);
+      names.addAll(EarlierKinds.namesOf(checker, broader));
+    }
+    return names;
   }
 
   /** Returns the kinds under which this one was reported before its symptom was distinguished. */
   private List<String> broaderViolations() {
-    String[] parts = violation.split(": ", 2);
-    if (checker.equals("logs") && quotesCrash(EXITED)) {
-      return List.of(EXITED, EXITED + ": " + CrashMessage.AFTER_POWER_LOSS);
-    }
-    if (quotesCrash(NOT_RECOVERED)) {
-      return List.of(NOT_RECOVERED);
+    if (exitCause().isPresent()) {
+      return switch (exitCause().get()) {
+        case MESSAGE, LAST_LINE, SIGNAL, EXIT_CODE ->
+            List.of(EXITED, EXITED + ": " + ExitCause.AFTER_POWER_LOSS);
+        case EXCEPTION, INVARIANT, UNRECORDED -> List.of();
+      };
     }
     if (checker.equals("revisions") && violation.startsWith("missed-change: deletion")) {
-      return List.of(parts[0], "torn-write"); // The same write may have set other keys.
+      return List.of(anomaly(), "torn-write"); // The same write may have set other keys.
     }
-    return parts.length == 2 && CHECKERS_WITH_SYMPTOMS.contains(checker)
-        ? List.of(parts[0])
-        : List.of();
+    return hasSymptom() ? List.of(anomaly()) : List.of();
   }
 
   /**
@@ -198,27 +272,28 @@ public record FindingKind(String checker, String violation) {
    * leader-completeness}. A kind that is not built in is returned as it is stored.
    */
   public String title() {
-    String[] parts = violation.split(": ", 2);
     Optional<String> title =
-        isInvariantViolation()
+        has(ExitCause.INVARIANT)
             ? Optional.of(LogsChecker.INVARIANT_VIOLATED)
-            : KindTitles.of(parts[0]);
-    return title.map(name -> parts.length == 1 ? name : name + ": " + parts[1]).orElse(violation);
+            : KindTitles.of(anomaly());
+    return title.map(name -> detail().isEmpty() ? name : name + ": " + detail()).orElse(violation);
   }
 
   /** Returns the checker's name for people; see {@link CheckResult#displayName}. */
   public String displayName() {
-    return isInvariantViolation() ? CheckResult.INVARIANTS : checker;
+    return has(ExitCause.INVARIANT) ? CheckResult.INVARIANTS : checker;
   }
 
-  /**
-   * Crashes and invariant violations are stored as one kind; only the reason distinguishes them.
-   */
-  private boolean isInvariantViolation() {
-    String exited = EXITED + ": ";
-    return checker.equals("logs")
-        && violation.startsWith(exited)
-        && !CRASH_REASON.matcher(violation.substring(exited.length())).lookingAt();
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof FindingKind kind
+        && checker.equals(kind.checker)
+        && violation.equals(kind.violation);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(checker, violation);
   }
 
   /** Returns the stored form: {@code linearizable: stale-read}. */

@@ -63,16 +63,21 @@ class PinnedKindsTest {
   @ParameterizedTest(name = "{1}")
   @MethodSource("cases")
   void kindAndIdentifierAreUnchanged(String check, String pinned) {
-    assertThat(identify(check)).isEqualTo(pinned);
-  }
 
-  static String identify(String check) {
     List<String> parts = List.of(check.split(" \\| "));
     CheckResult result =
         checker(parts.getFirst()).check(history(parts.subList(1, parts.size())), BUDGET);
     FindingKind kind = FindingKind.of(result);
-    String identifier = new CampaignFinding.Identity("system", "workload", kind).shortName();
-    return result.verdict().word() + " " + identifier + " " + kind;
+    var identity = new CampaignFinding.Identity("system", "workload", kind);
+    String[] expected = pinned.split(" ", 3);
+    assertThat(result.verdict().word()).isEqualTo(expected[0]);
+    if (kind.checker().equals("logs")) { // The released identifiers of exits are aliases.
+      assertThat(identity.names()).contains(expected[1]);
+      assertThat(kind).matches(FindingKind.parse(expected[2])::matches);
+    } else {
+      assertThat(identity.shortName()).isEqualTo(expected[1]);
+      assertThat(kind).hasToString(expected[2]);
+    }
   }
 
   private static Checker checker(String name) {

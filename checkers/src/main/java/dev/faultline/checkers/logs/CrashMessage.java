@@ -9,18 +9,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Extracts the reason of a crash from the end of a node's log, so that different panics are
  * different kinds of finding. The parts that vary between runs are replaced by {@code #}.
+ *
+ * <p>Released identifiers contain the results of {@link #panicOrFatal}, which must therefore not
+ * change. Add new formats to {@link #reportAt}.
  */
 public final class CrashMessage {
 
-  /** Precedes the message in the reason of an exit and in the kind of its finding. */
-  public static final String PREFIX = "logged ";
+  /**
+   * Why a node exited.
+   *
+   * @param symptom see {@link ExitCause}
+   * @param formerly the different message that earlier releases took from the same log, if any
+   */
+  record Crash(String symptom, Optional<String> formerly) {}
 
-  /** The reason that a simulator records if a node exits after an earlier power loss. */
-  public static final String AFTER_POWER_LOSS = "it had lost its power before";
+  /** A normalized message, and the index of its first line. */
+  private record Found(int line, String message) {}
 
   private static final String CAUSED_BY = "Caused by: ";
 
@@ -63,11 +72,197 @@ public final class CrashMessage {
           "(?<![\\w.])/[^\\s:,\"')]+|\\b0x\\p{XDigit}+|\\b(?=[a-f]*\\d)[0-9a-f]{4,}\\b"
               + "|\\b(?=[A-F]*\\d)[0-9A-F]{6,}\\b|\\b\\p{XDigit}{8,}\\b|\\d+");
 
+  /** Servers survive many errors, so only one among this many last messages explains an exit. */
+  private static final int MAX_LAST_MESSAGES = 10;
+
+  private static final String PYTHON_TRACEBACK = "Traceback (most recent call last):";
+  private static final Pattern PYTHON_FRAME =
+      Pattern.compile("\\s+File \".*\", line \\d+, in (\\w+)");
+
+  /** The first line of an exception of Node.js or Java, if a stack frame follows. */
+  private static final Pattern THROWN =
+      Pattern.compile(
+          "(?:Exception in thread \".*?\" )?([\\w.$]*(?:Error|Exception)(?: \\[\\w+])?(?:: .*)?)");
+
+  /** Reports of sanitizers, musl, glibc, glog, Redis, CPython, Erlang and Elixir in one line. */
+  private static final Pattern ONE_LINE =
+      Pattern.compile(
+          "^SUMMARY: (\\w+Sanitizer: .*)|(Assertion failed: .*|Check failed: .*)"
+              + "|^((?:free|malloc|realloc)\\(\\): .*|double free .*|\\*\\*\\* .* \\*\\*\\*: terminated)"
+              + "|==> (.* is not true)|^(Fatal Python error: .*)"
+              + "|^((?:init terminating in do_boot|Runtime terminating during boot) .*)"
+              + "|^(\\*\\* \\([\\w.]+\\) .*)");
+
+  /** A panic that a logger or a shell has prefixed. */
+  private static final Pattern PREFIXED_PANIC =
+      Pattern.compile(
+          "(?<!\\S)(?:panic: |fatal error: |panicked at |Exception in thread |Segmentation fault"
+              + "|Assertion .* failed|terminate called ).*");
+
+  private static final Pattern ERROR_WORD =
+      Pattern.compile(
+          "(?i)(?<![\\w-])(?:fatal|panic|critical|error|failed|cannot|corrupt(?:ed)?)\\b");
+
+  private static final Pattern ROUTINE_LEVEL =
+      Pattern.compile(
+          "\\b(?:TRACE|DEBUG|INFO|WARN|WARNING)\\b| [DINW] \\| "
+              + "|level\"?[=:] ?\"?(?:trace|debug|info|warn)");
+
+  private static final Pattern JSON_MESSAGE =
+      Pattern.compile("\"(?:msg|message)\": ?\"([^\"]*)\"(?:.*?\"err(?:or)?\": ?\"([^\"]*)\")?");
+
+  private static final Pattern MONTH_OR_DAY =
+      Pattern.compile(
+          "\\b(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec|Mon|Tue|Wed|Thu|Fri|Sat|Sun)\\b");
+
+  private static final Pattern LEADING_TIMESTAMP = Pattern.compile("^(?:\\dT|\\dZ|\\P{L})++");
+
+  /** Random identifiers, some of whose groups {@link #VARYING} would take for words. */
+  private static final Pattern UUID =
+      Pattern.compile("\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+
+  private static final Pattern NUMBER =
+      Pattern.compile("0x\\p{XDigit}+|\\b\\p{XDigit}{8,}\\b|\\d+");
+
   private CrashMessage() {}
 
-  /** Returns the message at the end of {@code log}; empty if it has none or cannot be read. */
-  public static Optional<String> in(Path log) {
-    return in(tail(log));
+  /** Replaces the addresses, identifiers and numbers in a log line with {@code #}. */
+  public static String mask(String line) {
+    return NUMBER.matcher(line.strip()).replaceAll("#");
+  }
+
+  /**
+   * Returns the message if {@code line} begins a runtime's report of a crash. A Python traceback
+   * does not count, because servers also print one for each broken connection.
+   */
+  public static Optional<String> panicIn(String line) {
+    return Stream.of(PANIC, ONE_LINE, PREFIXED_PANIC)
+        .map(format -> format.matcher(line))
+        .filter(Matcher::find)
+        .map(match -> match.group().strip())
+        .findFirst();
+  }
+
+  /** Identifies an exit by the last of a node's {@code logs}, or by a panic in an earlier one. */
+  static Crash ofExit(List<Path> logs, long exitCode) {
+    List<List<String>> tails = logs.reversed().stream().map(CrashMessage::tail).toList();
+    return identify(
+        tails.stream()
+            .filter(lines -> panicOrFatal(lines).isPresent())
+            .findFirst()
+            .orElse(tails.isEmpty() ? List.of() : tails.getFirst()),
+        exitCode);
+  }
+
+  /** Uses the first that exists of a crash message, a signal, the last line and the exit code. */
+  static Crash identify(List<String> lines, long exitCode) {
+    Optional<Found> panic = panicOrFatal(lines);
+    Optional<String> released = panic.map(Found::message).map(ExitCause.MESSAGE::symptom);
+    Optional<ExitSignal> signal = ExitSignal.of(exitCode);
+    // A program can log why it aborts, but other signals strike without warning.
+    boolean isSudden = signal.isPresent() && signal.get() != ExitSignal.ABRT;
+    String symptom =
+        lastReport(lines, panic.map(Found::line).orElse(0), isSudden)
+            .map(ExitCause.MESSAGE::symptom)
+            .or(() -> released)
+            .or(() ->
+                lastLine(lines)
+                    .filter(line -> !isSudden && ERROR_WORD.matcher(line).find())
+                    .map(line -> ExitCause.MESSAGE.symptom(messageOf(line))))
+            .or(() -> signal.map(ExitSignal::name).map(ExitCause.SIGNAL::symptom))
+            .or(() -> lastLine(lines).map(line -> ExitCause.LAST_LINE.symptom(messageOf(line))))
+            .orElse(ExitCause.EXIT_CODE.symptom(Long.toString(exitCode)));
+    return new Crash(symptom, released.filter(former -> !former.equals(symptom)));
+  }
+
+  private static Optional<String> lastReport(List<String> lines, int from, boolean isSudden) {
+    int messages = 0;
+    for (int i = lines.size() - 1; i >= from; i--) {
+      List<String> rest = lines.subList(i, lines.size());
+      Optional<String> report = reportAt(rest);
+      // Python's socketserver prints this before an exception that it has handled.
+      String before = i == 0 ? "" : lines.get(i - 1);
+      if (report.isEmpty()
+          && !isSudden
+          && messages < MAX_LAST_MESSAGES
+          && !before.startsWith("Exception occurred during processing")) {
+        report = exceptionAt(rest);
+      }
+      if (report.isPresent()) {
+        return report.map(text -> normalize(UUID.matcher(text).replaceAll("#")));
+      }
+      messages += isMessage(lines.get(i)) ? 1 : 0;
+      if (messages > MAX_LINES_AFTER_FATAL) {
+        break;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the message of the crash report with which {@code lines} begin, if they do. */
+  private static Optional<String> reportAt(List<String> lines) {
+    String line = lines.getFirst();
+    String next = lines.size() > 1 ? lines.get(1).strip() : "";
+    Matcher panic = PANIC.matcher(line);
+    // Rust and C++ print the message on a second line.
+    if (panic.find()
+        && !next.isEmpty()
+        && ((line.startsWith("thread '") && line.endsWith(":")) || next.startsWith("what():"))) {
+      return Optional.of(groups(panic) + " " + next);
+    }
+    Matcher report = ONE_LINE.matcher(line);
+    return report.find() ? Optional.of(groups(report)) : Optional.empty();
+  }
+
+  /** Returns the Python, Node.js or Java exception with which {@code lines} begin, if they do. */
+  private static Optional<String> exceptionAt(List<String> lines) {
+    if (lines.getFirst().equals(PYTHON_TRACEBACK)) {
+      String function = "";
+      for (String line : lines.subList(1, lines.size())) {
+        if (isMessage(line)) {
+          return Optional.of(line + function);
+        }
+        Matcher frame = PYTHON_FRAME.matcher(line);
+        function = frame.matches() ? " in " + frame.group(1) : function;
+      }
+    }
+    Matcher thrown = THROWN.matcher(lines.getFirst());
+    // Java indents frames with a tab, and prints handled exceptions without their thread.
+    boolean isUncaught =
+        lines.getFirst().startsWith("Exception in thread ")
+            || lines.stream().limit(MAX_LAST_MESSAGES).anyMatch(line -> line.startsWith("    at "));
+    return isUncaught && thrown.matches()
+        ? rootCause(withoutStackFrames(lines)).or(() -> Optional.of(thrown.group(1)))
+        : Optional.empty();
+  }
+
+  /** Returns the last cause of the Java exception with which {@code messages} begin. */
+  private static Optional<String> rootCause(List<String> messages) {
+    return messages.stream()
+        .skip(1)
+        .takeWhile(line -> line.startsWith(CAUSED_BY))
+        .reduce((wrapper, cause) -> cause)
+        .map(cause -> cause.substring(CAUSED_BY.length()));
+  }
+
+  private static boolean isMessage(String line) {
+    return !line.isEmpty() && !Character.isWhitespace(line.charAt(0));
+  }
+
+  /** Skips routine messages, because it depends on timing which of them comes last. */
+  private static Optional<String> lastLine(List<String> lines) {
+    return lines.reversed().stream()
+        .filter(CrashMessage::isMessage)
+        .limit(MAX_LAST_MESSAGES)
+        .filter(line -> !ROUTINE_LEVEL.matcher(line).find() && !messageOf(line).isEmpty())
+        .findFirst();
+  }
+
+  private static String messageOf(String line) {
+    Matcher json = JSON_MESSAGE.matcher(line);
+    String text = json.find() ? groups(json) : MONTH_OR_DAY.matcher(line).replaceAll("#");
+    return normalize(
+        LEADING_TIMESTAMP.matcher(UUID.matcher(text).replaceAll("#")).replaceFirst(""));
   }
 
   /**
@@ -83,11 +278,9 @@ public final class CrashMessage {
       String panic = messages.get(i);
       if (PANIC.matcher(panic).find()) {
         // A wrapper such as CompletionException would use up the length of the message.
-        return messages.subList(i + 1, messages.size()).stream()
-            .takeWhile(line -> line.startsWith(CAUSED_BY))
-            .reduce((wrapper, cause) -> cause)
-            .map(cause -> normalize(cause.substring(CAUSED_BY.length())))
-            .or(() -> in(List.of(panic)));
+        return rootCause(messages.subList(i, messages.size()))
+            .map(CrashMessage::normalize)
+            .or(() -> panicOrFatal(List.of(panic)).map(Found::message));
       }
     }
     return Optional.empty();
@@ -106,24 +299,26 @@ public final class CrashMessage {
     return lines.stream().filter(line -> !line.startsWith("\t")).toList();
   }
 
-  static Optional<String> in(List<String> lines) {
+  private static Optional<Found> panicOrFatal(List<String> lines) {
     for (int i = lines.size() - 1; i >= 0; i--) {
       Matcher panic = PANIC.matcher(lines.get(i));
       if (panic.find()) {
         String message = groups(panic).replace(" [recovered]", "");
         // All nil dereferences have the same message.
         return Optional.of(
-            normalize(message)
-                + (message.contains("runtime error")
-                    ? function(lines.subList(i, lines.size()))
-                    : ""));
+            new Found(
+                i,
+                normalize(message)
+                    + (message.contains("runtime error")
+                        ? function(lines.subList(i, lines.size()))
+                        : "")));
       }
       Matcher fatal = FATAL.matcher(lines.get(i));
       if (lines.size() - i <= MAX_LINES_AFTER_FATAL && fatal.find()) {
-        return Optional.of(normalize(groups(fatal)));
+        return Optional.of(new Found(i, normalize(groups(fatal))));
       }
     }
-    return loggedException(lines).map(CrashMessage::normalize);
+    return loggedException(lines).map(cause -> new Found(lines.size(), normalize(cause)));
   }
 
   /**
@@ -170,18 +365,5 @@ public final class CrashMessage {
   private static String normalize(String message) {
     String text = VARYING.matcher(message).replaceAll("#").replace(", but ", " but ").strip();
     return text.substring(0, Math.min(text.length(), MAX_LENGTH));
-  }
-
-  /** Returns {@code reason}, which may be empty, followed by the message in {@code log}, if any. */
-  public static String appendTo(String reason, Path log) {
-    return in(log)
-        .map(message -> (reason.isEmpty() ? "" : reason + "; ") + PREFIX + message)
-        .orElse(reason);
-  }
-
-  /** Returns the part of {@code reason} that {@link #appendTo} added, or else all of it. */
-  static String identifyingPart(String reason) {
-    int start = reason.indexOf("; " + PREFIX);
-    return start < 0 || reason.startsWith(PREFIX) ? reason : reason.substring(start + 2);
   }
 }

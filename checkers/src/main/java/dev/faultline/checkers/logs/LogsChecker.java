@@ -157,11 +157,22 @@ public final class LogsChecker implements Checker {
     String recorded = Members.text(phase.value(), "node");
     String node = recorded.isEmpty() ? "?" : recorded;
     Json code = phase.value().members().getOrDefault("code", Json.of("unknown"));
-    String recordedReason = Members.text(phase.value(), "reason");
-    String reason =
-        recordedReason.isEmpty() || recordedReason.equals(CrashMessage.AFTER_POWER_LOSS)
-            ? withLoggedMessage(recordedReason, logs, node)
-            : recordedReason;
+    String reason = Members.text(phase.value(), "reason");
+    About about = About.NOTHING.withWhich(reason).withNodes(node);
+    if (reason.startsWith(ExitCause.AFTER_POWER_LOSS + "; ")) { // Older histories quote the log.
+      about = about.withWhich(reason.substring(reason.indexOf("; ") + 2));
+    } else if (ExitCause.of(reason) == ExitCause.UNRECORDED) {
+      CrashMessage.Crash crash =
+          CrashMessage.ofExit(logsOf(logs, node), Members.number(phase.value(), "code"));
+      about =
+          about
+              .withWhich(crash.symptom())
+              .withFormerly(
+                  crash.formerly().map(former -> Trouble.EXITED.word() + ": " + former).orElse(""));
+      if (ExitCause.of(crash.symptom()) != ExitCause.EXIT_CODE) {
+        reason = crash.symptom() + (reason.isEmpty() ? "" : "; " + reason);
+      }
+    }
     // The node that detects an invariant violation need not have caused it, so it is not named.
     boolean hasDetails = phase.value().members().get(Phase.ABOUT) instanceof Json.Obj;
     String claim =
@@ -182,22 +193,15 @@ public final class LogsChecker implements Checker {
             null,
             List.of(phase.event()),
             lastLines(logs, node))
-        .with(
-            hasDetails
-                ? About.of(Members.member(phase.value(), Phase.ABOUT))
-                : About.NOTHING.withWhich(CrashMessage.identifyingPart(reason)).withNodes(node))
+        .with(hasDetails ? About.of(Members.member(phase.value(), Phase.ABOUT)) : about)
         .withImpossibleEvent(phase.event());
   }
 
-  private static String withLoggedMessage(String recorded, @Nullable Path logs, String node) {
+  private static List<Path> logsOf(@Nullable Path logs, String node) {
     try {
-      List<Path> files = LogFiles.in(logs == null ? null : logs.resolve(node), "*.log");
-      return files.stream()
-          .map(file -> CrashMessage.appendTo(recorded, file))
-          .filter(reason -> !reason.equals(recorded))
-          .reduce(recorded, (earlier, later) -> later);
+      return LogFiles.in(logs == null ? null : logs.resolve(node), "*.log");
     } catch (IOException unused) {
-      return recorded;
+      return List.of(); // The search for alarms reports unreadable logs.
     }
   }
 

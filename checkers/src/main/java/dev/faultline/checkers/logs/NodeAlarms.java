@@ -30,10 +30,7 @@ final class NodeAlarms {
           "(^|\\s|\")(Exception in thread |([\\w$]+\\.)+[A-Z][\\w$]*"
               + "(?<kind>Exception|Error)(:|\\s|$))");
 
-  /** Go: panics, fatal runtime errors, and zap's levels. */
-  private static final Pattern PANIC =
-      Pattern.compile(
-          "(^|\\s)(panic: |fatal error: |panicked at )|\"level\":\"(panic|dpanic|fatal)\"");
+  private static final Pattern ZAP_LEVEL = Pattern.compile("\"level\":\"(panic|dpanic|fatal)\"");
 
   /** Matches "fatal" as a log level or message prefix, but not {@code non-fatal}. */
   private static final Pattern FATAL = Pattern.compile("(?<![\\w-])(FATAL|(?i:fatal)(?=[: ]))");
@@ -45,9 +42,6 @@ final class NodeAlarms {
 
   private static final Pattern WARNING_AT_MOST =
       Pattern.compile("^[^\"]*?\\b(WARN|WARNING|INFO|DEBUG|TRACE)\\b");
-
-  private static final Pattern VARYING =
-      Pattern.compile("0x[0-9a-fA-F]+|\\b[0-9a-fA-F]{8,}\\b|\\d+");
 
   private final String node;
   private final List<Path> files;
@@ -139,7 +133,7 @@ final class NodeAlarms {
    * Returns the group, or null if there are too many groups.
    */
   private @Nullable AlarmGroup count(String line, String place, Map<String, AlarmGroup> groups) {
-    String message = VARYING.matcher(line).replaceAll("#");
+    String message = CrashMessage.mask(line);
     AlarmGroup known = groups.get(message);
     if (known != null) {
       known.again();
@@ -152,7 +146,8 @@ final class NodeAlarms {
 
   private static boolean isAlarm(String line) {
     return THROWABLE.matcher(line).find()
-        || PANIC.matcher(line).find()
+        || CrashMessage.panicIn(line).isPresent()
+        || ZAP_LEVEL.matcher(line).find()
         || FATAL.matcher(line).find();
   }
 

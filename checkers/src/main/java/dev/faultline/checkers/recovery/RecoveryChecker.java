@@ -19,7 +19,7 @@ import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
-import dev.faultline.checkers.logs.CrashMessage;
+import dev.faultline.checkers.logs.ExitCause;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -195,7 +195,7 @@ public final class RecoveryChecker implements Checker {
     About about = About.NOTHING;
     HiddenCrash crash = HiddenCrash.find(logs, missing).orElse(null);
     if (crash != null) {
-      about = about.withWhich(CrashMessage.PREFIX + crash.message()).withNodes(crash.node());
+      about = about.withWhich(ExitCause.MESSAGE.symptom(crash.message())).withNodes(crash.node());
       claim += "; " + crash.node() + " " + about.which();
     }
     List<Integer> events = List.of(heal.event(), next.event());

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,14 +39,13 @@ class CrashMessageTest {
         "Exception in thread \"main\" java.io.IOException: no entry 7 => java.io.IOException: no entry #"
       })
   void theMessageLosesWhatVariesBetweenRuns(String line, String message) {
-    assertThat(CrashMessage.in(List.of("starting", line, "", "goroutine 1 [running]:")))
-        .contains(message);
+    assertThat(message(List.of("starting", line, "", "goroutine 1 [running]:"))).contains(message);
   }
 
   @Test
   void aRuntimeErrorIsNamedAfterItsFunction() {
     assertThat(
-            CrashMessage.in(
+            message(
                 List.of(
                     "panic: runtime error: invalid memory address or nil pointer dereference",
                     "goroutine 90 [running]:",
@@ -60,7 +60,7 @@ class CrashMessageTest {
   void aFatalMessageThatTheNodeSurvivedIsNotTheReason() {
     List<String> lines = new ArrayList<>(List.of("FATAL: the database system is starting up"));
     lines.addAll(Collections.nCopies(60, "LOG: checkpoint"));
-    assertThat(CrashMessage.in(lines)).isEmpty();
+    assertThat(message(lines)).isEmpty();
   }
 
   @Test
@@ -80,23 +80,64 @@ class CrashMessageTest {
             "10:00:02 WARN Peer - Interrupted",
             "java.lang.InterruptedException",
             "10:00:02 ERROR Main - Exiting with code 1"));
-    assertThat(CrashMessage.in(lines))
-        .contains("java.io.IOException: epoch # is older than entry #");
+    assertThat(message(lines)).contains("java.io.IOException: epoch # is older than entry #");
 
     lines.addAll(Collections.nCopies(60, "10:00:03 INFO Peer - Following"));
-    assertThat(CrashMessage.in(lines)).as("the server survived the error").isEmpty();
+    assertThat(message(lines)).as("the server survived the error").isEmpty();
   }
 
   @Test
   void aPanicIsTheSameFindingWithAndWithoutAPowerLoss(@TempDir Path logs) throws IOException {
     Path log = Files.createDirectory(logs.resolve("n1")).resolve("node.log");
     Files.writeString(log, "panic: page 12 already freed\n");
-    for (String reason : List.of("", CrashMessage.AFTER_POWER_LOSS)) {
+    for (String reason : List.of("", ExitCause.AFTER_POWER_LOSS)) {
       String exit =
           "{\"phase\":\"exited\",\"node\":\"n1\",\"code\":2,\"reason\":\"" + reason + "\"}";
       Recording recording = new Recording(new Script().nemesis("phase", exit).history(), logs);
       Finding crash = new LogsChecker().check(recording, Budget.standard()).violations().getFirst();
       assertThat(crash.about().which()).isEqualTo("logged panic: page # already freed");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " => ",
+      quoteCharacter = '~',
+      textBlock =
+          """
+          1 => Traceback (most recent call last):¶  File "a.py", line 3, in save¶    v[k]¶KeyError: 'k7' => logged KeyError: 'k#' in save
+          1 => FATAL: busy¶Traceback (most recent call last):¶  File "a.py", line 3, in <module>¶ZeroDivisionError: x => logged ZeroDivisionError: x
+          139 => Traceback (most recent call last):¶  File "a.py", line 3, in send¶BrokenPipeError: x => killed by SIGSEGV
+          1 => /a.js:3¶  ^¶TypeError: x is not a function¶    at f (/a.js:3:1)¶¶Node.js v22.1.0 => logged TypeError: x is not a function
+          1 => Exception in thread "io-3" a.BException: x¶\tat a.B.c()¶Caused by: a.CError: gap 4 => logged a.CError: gap #
+          101 => thread 'main' panicked at src/a.rs:4:9:¶no entry 7¶note: run with => logged panicked at src/a.rs:#:#: no entry #
+          134 => terminate called after throwing 'E'¶  what(): gap => logged terminate called after throwing 'E' what(): gap
+          134 => Assertion failed: n > 0 (a.c: put: 7) => logged Assertion failed: n > # (a.c: put: #)
+          134 => free(): invalid pointer => logged free(): invalid pointer
+          134 => listening => killed by SIGABRT
+          1 => Runtime terminating during boot ({badarg,7})¶Crash dump is being written => logged Runtime terminating during boot ({badarg,#})
+          1 => fatal: start: segment 12 overlaps => logged fatal: start: segment # overlaps
+          1 => 2026-12-28T10:00:01Z fatal: start: no metadata¶INFO closing => logged fatal: start: no metadata
+          1 => {"level":"error","ts":1,"msg":"open","error":"bad crc"} => logged open: bad crc
+          1 => Mon Dec 28 10:00:01 giving up => last logged giving up
+          3 => 10:00 INFO took a snapshot => exit code 3
+          """)
+  void everyExitHasASymptom(int exitCode, String log, String symptom) {
+    assertThat(CrashMessage.identify(List.of(log.split("¶")), exitCode).symptom())
+        .isEqualTo(symptom);
+  }
+
+  @Test
+  void aMorePreciseMessageKeepsTheReleasedOneAsAnAlias() {
+    assertThat(
+            CrashMessage.identify(List.of("thread 'a' panicked at a.rs:4:9:", "gap"), 101)
+                .formerly())
+        .contains("logged panicked at a.rs:#:#:");
+  }
+
+  private static Optional<String> message(List<String> lines) {
+    return Optional.of(CrashMessage.identify(lines, 1).symptom())
+        .filter(symptom -> ExitCause.of(symptom) == ExitCause.MESSAGE)
+        .map(symptom -> symptom.substring("logged ".length()));
   }
 }

@@ -107,6 +107,7 @@ class LogsCheckerTest {
         "{\"level\":\"panic\",\"msg\":\"tocommit(11) is out of range\"}",
         "Exception in thread \"main\" java.lang.OutOfMemoryError: Java heap space",
         "2026-11-23 FATAL cannot open log",
+        "kv: log.c:7: append: Assertion `n > 0' failed.",
         "thread 'main' panicked at src/main.rs:4:5",
       })
   void recognisesAlarms(String line) throws IOException {

@@ -169,7 +169,9 @@ record HuntReport(
       String more = NumberText.count(finding.runs() - 1, "more run");
       printLabelled("similar", finding.others().isEmpty() ? more : more + "; see " + others());
     }
-    finding.ids().forEach((id, workload) -> printLabelled("id", id + " (" + workload + ")"));
+    finding
+        .ids()
+        .forEach((id, workload) -> printLabelled("id", id + " (" + workload + " workload)"));
 
     return new HuntSummary.Finding(
         verdict,

@@ -42,7 +42,7 @@ record HuntSummary(
   /**
    * The shortest run with one kind of finding.
    *
-   * @param ids the identifiers under which it can be accepted, one for each workload
+   * @param ids the identifiers under which it can be accepted
    * @param runs how many runs had this kind
    * @param again the commands that reproduce the run
    * @param directory where the run is stored; null if it is not
@@ -196,6 +196,7 @@ record HuntSummary(
     }
     if (!record.acceptedRuns().isEmpty()) {
       lines.add("accepted findings (runs): " + counted(record.acceptedRuns()));
+      record.broadAcceptances().forEach(warning -> lines.add("warning: " + warning));
     }
     if (!tried.simulatorFaults().isEmpty()) {
       lines.add("optional simulator faults (runs): " + counted(tried.simulatorFaults()));

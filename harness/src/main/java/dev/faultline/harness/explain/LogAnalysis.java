@@ -2,6 +2,7 @@ package dev.faultline.harness.explain;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.results.WallReading;
 import dev.faultline.results.explain.Explanation.DistinctiveLine;
@@ -39,11 +40,8 @@ final class LogAnalysis {
   /** How far a line's timestamp may lie after the violation, since a fault can shift clocks. */
   private static final long TOLERANCE_NANOS = 10_000_000;
 
-  /** The first line of a panic or uncaught exception of Go, Rust, Java, Python, C or C++. */
-  private static final Pattern PANIC =
-      Pattern.compile(
-          "^(PANIC|FATAL)\\b|(^|\\s)(panic: |fatal error: )|panicked at |Exception in thread "
-              + "|^Traceback \\(most recent|Assertion .* failed|terminate called |Segmentation fault");
+  /** The first line of an error that may have ended the program, although it is not a panic. */
+  private static final Pattern FATAL = Pattern.compile("(PANIC|FATAL)\\b|Traceback \\(most recent");
 
   /** A frame of a Java stack trace. */
   private static final Pattern JAVA_FRAME = Pattern.compile("\\s+at \\S+\\(.*\\).*");
@@ -154,7 +152,7 @@ final class LogAnalysis {
     int first = -1;
     for (int i = 0; i < own.size(); i++) {
       boolean continuesPanic = first >= 0 && hasSameTime(own.get(first), own.get(i));
-      if (!continuesPanic && PANIC.matcher(own.get(i).text()).find()) {
+      if (!continuesPanic && beginsPanic(own.get(i).text())) {
         first = i;
       }
     }
@@ -241,5 +239,9 @@ final class LogAnalysis {
       }
     }
     return left;
+  }
+
+  private static boolean beginsPanic(String line) {
+    return CrashMessage.panicIn(line).isPresent() || FATAL.matcher(line).lookingAt();
   }
 }

@@ -87,10 +87,7 @@ public record HuntFinding(
         run.kept().map(Path::toString).orElse(null),
         run.beside().orElse(null),
         List.of(),
-        run.triage()
-            .open()
-            .map(open -> Map.of(open.shortName(), open.workload()))
-            .orElse(Map.of()));
+        run.triage().open().map(open -> Map.of(open.shortName(), open.scope())).orElse(Map.of()));
   }
 
   /** Merges this finding with another of the same kind. */

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The outcome of a hunt so far. Not thread-safe. */
@@ -104,6 +106,10 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_NULL)
   private @Nullable String fingerprint;
 
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_EMPTY)
+  private SortedSet<String> broadAcceptances = new TreeSet<>();
+
   private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */
@@ -151,6 +157,7 @@ public final class HuntRecord {
       return false;
     }
     run.triage().accepted().forEach(id -> accepted.merge(id, 1L, Long::sum));
+    broadAcceptances.addAll(run.triage().warnings());
     if (run.triage().isAccepted()) {
       return false;
     }
@@ -185,6 +192,7 @@ public final class HuntRecord {
     counted = other.counted == null ? counted : exercised().and(other.counted);
     figures.add(other.figures);
     other.accepted.forEach((id, runs) -> accepted.merge(id, runs, Long::sum));
+    broadAcceptances.addAll(other.broadAcceptances);
     callSites.add(other.callSites);
     other.moments.forEach((moment, runs) -> moments.merge(moment, runs, Long::sum));
     other.nearest.forEach((what, own) -> nearest.merge(what, own, Nearness::nearer));
@@ -248,6 +256,11 @@ public final class HuntRecord {
   /** Returns the number of runs that had each accepted finding, by its identifier. */
   public Map<String, Long> acceptedRuns() {
     return Collections.unmodifiableMap(accepted);
+  }
+
+  /** Returns a warning for each finding that only a broad identifier accepted. */
+  public List<String> broadAcceptances() {
+    return List.copyOf(broadAcceptances);
   }
 
   /** Returns the call sites, which a {@linkplain Hunt#recordCallSitesIn hunt} updates. */

@@ -17,10 +17,11 @@ import java.util.Set;
  *
  * @param unaccepted the violations that are not accepted, the most important first
  * @param accepted the identifiers of the accepted violations
+ * @param warnings one for each violation that only a broad identifier accepts
  */
-record Triage(List<Identity> unaccepted, List<String> accepted) {
+record Triage(List<Identity> unaccepted, List<String> accepted, List<String> warnings) {
 
-  static final Triage NONE = new Triage(List.of(), List.of());
+  static final Triage NONE = new Triage(List.of(), List.of(), List.of());
 
   static Triage of(Scenario scenario, List<CheckResult> results, Set<String> acceptedIds) {
     String system =
@@ -30,14 +31,13 @@ record Triage(List<Identity> unaccepted, List<String> accepted) {
             + scenario.cluster().options().deviation().map(" with "::concat).orElse("");
     List<Identity> open = new ArrayList<>();
     List<String> accepted = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     for (FindingKind kind : FindingKind.allIn(results)) {
       Identity violation = new Identity(system, scenario.workload(), kind);
-      violation.names().stream()
-          .filter(acceptedIds::contains)
-          .findFirst()
-          .ifPresentOrElse(accepted::add, () -> open.add(violation));
+      violation.broadAcceptance(acceptedIds).ifPresent(warnings::add);
+      violation.acceptedAs(acceptedIds).ifPresentOrElse(accepted::add, () -> open.add(violation));
     }
-    return new Triage(open, accepted);
+    return new Triage(open, accepted.stream().distinct().toList(), warnings);
   }
 
   /** Returns the violation under which the run is reported, if there is any. */
@@ -58,7 +58,7 @@ record Triage(List<Identity> unaccepted, List<String> accepted) {
     ordered.sort(
         Comparator.comparing(each ->
             !each.kind().hasSymptom() || reported.stream().anyMatch(each.kind()::resembles)));
-    return new Triage(ordered, accepted);
+    return new Triage(ordered, accepted, warnings);
   }
 
   /** Returns whether the run has violations, and all of them are accepted. */

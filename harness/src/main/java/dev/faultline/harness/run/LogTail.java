@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.logs.CrashMessage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,11 +26,7 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
   private static final Pattern EXCEPTION =
       Pattern.compile("(?<what>([\\w$]+\\.)+[A-Z][\\w$]*(Exception|Error)\\b(: .*)?)");
 
-  /** Matches the fatal error messages of Go and Rust programs. */
-  private static final Pattern PANIC =
-      Pattern.compile(
-          "(^|\\s)(?<what>(panic: |fatal error: |panicked at |flag provided but not defined: ).*)");
-
+  private static final String UNKNOWN_GO_FLAG = "flag provided but not defined: ";
   private static final String PYTHON = "Traceback (most recent call last):";
   private static final String CAUSED_BY = "Caused by: ";
 
@@ -57,16 +54,17 @@ record LogTail(String place, Optional<String> cause, List<String> tail) {
   private static Optional<String> firstCause(List<String> lines) {
     for (int i = 0; i < lines.size(); i++) {
       String line = lines.get(i);
-      Matcher panic = PANIC.matcher(line);
+
       Matcher exception = EXCEPTION.matcher(line);
       if (line.startsWith(PYTHON)) {
         return lines.stream().skip(i + 1).filter(next -> !next.startsWith(" ")).findFirst();
       }
-      if (panic.find()) {
-        return Optional.of(panic.group("what").strip());
-      }
       if (exception.find()) {
         return Optional.of(deepest(exception.group("what"), lines.subList(i + 1, lines.size())));
+      }
+      Optional<String> panic = CrashMessage.panicIn(line);
+      if (panic.isPresent() || line.contains(UNKNOWN_GO_FLAG)) {
+        return Optional.of(panic.orElse(line.strip()));
       }
     }
     return Optional.empty();

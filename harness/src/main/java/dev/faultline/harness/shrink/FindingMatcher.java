@@ -1,20 +1,16 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.checkers.CheckResult;
-import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.logs.LogsChecker;
-import dev.faultline.checkers.recovery.RecoveryChecker;
+import dev.faultline.checkers.logs.CrashMessage;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.PowerFailure;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -25,8 +21,8 @@ import java.util.stream.Stream;
  * matches only if all of the following hold:
  *
  * <ol>
- *   <li>Its first violation has exactly the same kind.
- *   <li>If a node crashed with an error message, a node logs the same message, apart from numbers.
+ *   <li>Its first violation has {@linkplain FindingKind#matches the same kind}, which includes the
+ *       message of a crash.
  *   <li>If the node that gave the impossible result restarted during the evidence, a node restarts
  *       during the new evidence too.
  *   <li>If the kind is <em>generic</em>, so that unrelated bugs share it, the impossible operation
@@ -37,17 +33,7 @@ import java.util.stream.Stream;
  */
 public final class FindingMatcher {
 
-  private static final String NO_ORDER = "no-order";
-
-  /** The parts of a log line that differ between runs: addresses, identifiers and numbers. */
-  private static final Pattern VARIABLE =
-      Pattern.compile("0x\\p{XDigit}+|\\b\\p{XDigit}{8,}\\b|\\d+");
-
   private final Violation original;
-
-  /** The last error that the crashed node logged, with its variable parts masked. */
-  private final Optional<String> crashMessage;
-
   private final boolean isGeneric;
   private final boolean needsRestart;
 
@@ -58,47 +44,13 @@ public final class FindingMatcher {
    */
   public FindingMatcher(History history, List<CheckResult> results) {
     this.original = Violation.first(history, results).orElseThrow();
-    Finding finding = original.finding();
-    boolean isCrash =
-        finding.is(LogsChecker.Trouble.EXITED)
-            && !original.kind().displayName().equals(CheckResult.INVARIANTS);
-    this.crashMessage = isCrash ? lastError(original, results) : Optional.empty();
-    this.isGeneric =
-        original.kind().violation().equals(NO_ORDER)
-            || (finding.is(RecoveryChecker.Failure.NOT_RECOVERED) && !original.kind().hasSymptom())
-            || (crashMessage.isEmpty() && isUnexplainedExit(finding));
+    this.isGeneric = original.kind().fitsUnrelatedBugs();
     this.needsRestart = hasRestart(original, isGeneric ? List.of() : original.nodes());
-  }
-
-  private static boolean isUnexplainedExit(Finding finding) {
-    return finding.is(LogsChecker.Trouble.EXITED)
-        && (finding.about().which().isEmpty()
-            || finding.about().which().startsWith("it had lost its power"));
-  }
-
-  private static Optional<String> lastError(Violation crash, List<CheckResult> results) {
-    return loggedErrors(results)
-        .filter(error ->
-            crash.nodes().stream()
-                .map(node -> LogsChecker.Trouble.ALARM.headline(node + " "))
-                .anyMatch(error.claim()::startsWith))
-        .map(FindingMatcher::maskedMessage)
-        .reduce((earlier, later) -> later);
-  }
-
-  private static Stream<Finding> loggedErrors(List<CheckResult> results) {
-    return results.stream()
-        .flatMap(result -> result.findings().stream())
-        .filter(finding -> finding.is(LogsChecker.Trouble.ALARM) && !finding.lines().isEmpty());
-  }
-
-  private static String maskedMessage(Finding error) {
-    return mask(error.lines().getFirst());
   }
 
   /** Replaces the addresses, identifiers and numbers in a log line with {@code #}. */
   public static String mask(String line) {
-    return VARIABLE.matcher(line.strip()).replaceAll("#");
+    return CrashMessage.mask(line);
   }
 
   /** Returns the violation of the original run. */
@@ -109,7 +61,7 @@ public final class FindingMatcher {
   /** Returns whether a run meets all conditions in the class description. */
   public boolean matches(History history, List<CheckResult> results) {
     return Violation.first(history, results)
-        .filter(other -> other.kind().equals(original.kind()) && hasSymptom(results))
+        .filter(other -> other.kind().matches(original.kind()))
         .filter(other -> !needsRestart || hasRestart(other, List.of()))
         .filter(other -> !isGeneric || function(other).equals(function(original)))
         .isPresent();
@@ -120,11 +72,7 @@ public final class FindingMatcher {
    * Unlike {@link #matches}, this ignores the faults, so it can test whether they are necessary.
    */
   public boolean hasSymptom(List<CheckResult> results) {
-    return FindingKind.allIn(results).contains(original.kind())
-        && crashMessage
-            .map(message ->
-                loggedErrors(results).map(FindingMatcher::maskedMessage).anyMatch(message::equals))
-            .orElse(true);
+    return FindingKind.allIn(results).stream().anyMatch(original.kind()::matches);
   }
 
   private static String function(Violation violation) {

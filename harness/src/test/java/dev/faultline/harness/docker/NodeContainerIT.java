@@ -3,6 +3,7 @@ package dev.faultline.harness.docker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterLayout;
 import dev.faultline.harness.cluster.LinkBackend;
@@ -68,7 +69,7 @@ class NodeContainerIT {
               null,
               log,
               NodeDisk.ofTheMachine(directory.resolve("data")));
-      node.mayEnd(true);
+      node.mayEnd(AllowedExit.ANY);
       node.start();
       awaitEnd(node);
       node.join(List.of("n1", "n2"));

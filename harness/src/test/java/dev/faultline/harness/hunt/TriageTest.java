@@ -24,7 +24,7 @@ class TriageTest {
         Stream.of(violations)
             .map(kind -> new Identity("etcd", "watch", FindingKind.parse(kind)))
             .toList();
-    return new Triage(identities, List.of())
+    return new Triage(identities, List.of(), List.of())
         .preferringNew(reported)
         .open()
         .orElseThrow()

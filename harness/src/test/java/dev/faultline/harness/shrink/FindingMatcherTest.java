@@ -142,12 +142,8 @@ class FindingMatcherTest {
   private Run crash(String node, String message) throws IOException {
     Finding exit =
         new Finding(Finding.Severity.VIOLATION, Trouble.EXITED, "", null, List.of(), List.of())
-            .with(About.NOTHING.withNodes(node));
-    String claim = Trouble.ALARM.headline(node + " logged at node.log:1: " + message);
-    Finding error =
-        new Finding(
-            Finding.Severity.WARNING, Trouble.ALARM, claim, null, List.of(), List.of(message));
-    return new Run(history(WRITE), List.of(invalid("logs", exit, error)));
+            .with(About.NOTHING.withNodes(node).withWhich("logged " + message));
+    return new Run(history(WRITE), List.of(invalid("logs", exit)));
   }
 
   private History history(String lines) throws IOException {

@@ -143,11 +143,7 @@ public record Campaign(
    * if it is not accepted.
    */
   @Nullable String reason(Identity finding) {
-    return finding.names().stream()
-        .map(accepted::get)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse(null);
+    return finding.acceptedAs(accepted.keySet()).map(accepted::get).orElse(null);
   }
 
   /**

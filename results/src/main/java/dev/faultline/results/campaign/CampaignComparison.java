@@ -95,29 +95,53 @@ public final class CampaignComparison {
     all.stream()
         .flatMap(kept -> kept.campaign().cells().stream())
         .flatMap(cell -> Identity.allIn(cell).stream())
-        .distinct()
         .forEach(identity ->
             identity.earlier().stream()
                 .filter(before -> !before.equals(identity))
                 .forEach(before -> renamed.putIfAbsent(before, identity)));
     // A finding is accepted by the identifier that its run has, so current ones are not renamed.
-    now.campaign().cells().forEach(cell -> Identity.allIn(cell).forEach(renamed::remove));
+    current().forEach(renamed::remove);
     Map<Identity, List<Seen>> seen = new LinkedHashMap<>();
     for (Kept kept : all) {
       for (Cell cell : kept.campaign().cells()) {
         Identity.allIn(cell).stream()
             .map(identity -> renamed.getOrDefault(identity, identity))
+            .distinct()
             .forEach(identity ->
                 seen.computeIfAbsent(identity, unused -> new ArrayList<>())
                     .add(new Seen(kept, cell)));
       }
     }
     return seen.entrySet().stream()
-        .flatMap(found -> finding(found.getKey(), found.getValue()).stream())
+        .flatMap(found -> finding(representative(found.getKey()), found.getValue()).stream())
         .sorted(
             Comparator.comparing(CampaignFinding::status)
                 .thenComparing(finding -> finding.foundWith().isPresent())
                 .thenComparing(Comparator.comparingInt(CampaignFinding::runs).reversed()))
+        .toList();
+  }
+
+  /**
+   * Returns an occurrence of {@code identity} in this campaign, preferring one that is not
+   * accepted. The identifier of an earlier release may accept it in only one version or workload.
+   */
+  private Identity representative(Identity identity) {
+    return current()
+        .filter(identity::equals)
+        .min(Comparator.comparing(each -> now.campaign().accepts(each)))
+        .orElse(identity);
+  }
+
+  private Stream<Identity> current() {
+    return now.campaign().cells().stream().flatMap(cell -> Identity.allIn(cell).stream());
+  }
+
+  /** Returns a warning for each finding that only a broad identifier accepts. */
+  List<String> broadAcceptances() {
+    return current()
+        .flatMap(each -> each.broadAcceptance(now.campaign().accepted().keySet()).stream())
+        .distinct()
+        .sorted()
         .toList();
   }
 
@@ -142,10 +166,8 @@ public final class CampaignComparison {
   private boolean resemblesCurrentFinding(Identity identity) {
     return now.campaign().cells().stream()
         .flatMap(cell -> Identity.allIn(cell).stream().limit(1))
-        .anyMatch(other ->
-            other.system().equals(identity.system())
-                && other.workload().equals(identity.workload())
-                && other.kind().resembles(identity.kind()));
+        .anyMatch(
+            other -> other.hasSameSubject(identity) && other.kind().resembles(identity.kind()));
   }
 
   private record Seen(Kept kept, Cell cell) {}

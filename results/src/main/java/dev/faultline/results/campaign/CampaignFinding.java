@@ -6,13 +6,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A probable bug: all findings of one kind, in one system and one workload.
+ * A probable bug: all findings of one kind, with one {@link Identity}.
  *
  * @param example a run that shows it, from the most recent campaign that has one
  * @param shownIn the campaign that contains the example
@@ -78,7 +81,12 @@ public record CampaignFinding(
         .filter(main -> !main.equals(identity) && !identity.earlier().contains(main));
   }
 
-  /** The identity of a finding, independent of seeds, times and versions. */
+  /**
+   * The identity of a finding in hunts and campaigns. Equality and the identifier ignore the
+   * system's version, and the workload if the kind {@linkplain FindingKind#spansWorkloads spans
+   * workloads}. The components keep both, because the identifiers of earlier releases included
+   * them.
+   */
   public record Identity(String system, String workload, FindingKind kind) {
 
     /** Returns the findings of the run of {@code cell}, the most important first. */
@@ -93,7 +101,52 @@ public record CampaignFinding(
 
     /** Returns a short, stable identifier, suitable for tickets: {@code F-3f2a91c0}. */
     public String shortName() {
-      return shortName(kind.violation());
+      return shortName(withoutVersion(system), scope(), kind.violation());
+    }
+
+    /** Returns the workload to which the identifier applies, or {@code any}. */
+    public String scope() {
+      return kind.spansWorkloads() ? "any" : workload;
+    }
+
+    /** Returns {@code etcd with bug} for {@code etcd:3.4.23 with bug}. */
+    static String withoutVersion(String system) {
+      return system.replaceFirst("^([\\w-]+):\\S+", "$1");
+    }
+
+    /** Returns the most precise of the {@code accepted} identifiers that matches this finding. */
+    public Optional<String> acceptedAs(Set<String> accepted) {
+      return names().stream().filter(accepted::contains).findFirst();
+    }
+
+    /**
+     * Returns a warning if this finding is accepted only by an identifier that also matches others.
+     */
+    public Optional<String> broadAcceptance(Set<String> accepted) {
+      boolean isPrecise =
+          names(name -> new FindingKind(kind.checker(), name).equals(kind))
+              .anyMatch(accepted::contains);
+      return acceptedAs(accepted)
+          .filter(unused -> !isPrecise)
+          .map(broad ->
+              "%s can accept unrelated findings; use %s for '%s'"
+                  .formatted(broad, shortName(), kind.title()));
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Identity that && hasSameSubject(that) && kind.equals(that.kind);
+    }
+
+    /** Reports whether {@code other} is about the same system and workloads. */
+    boolean hasSameSubject(Identity other) {
+      return withoutVersion(system).equals(withoutVersion(other.system))
+          && (workload.equals(other.workload) || scope().equals(other.scope()));
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(withoutVersion(system), scope(), kind);
     }
 
     /** Returns the identities under which earlier releases stored this finding. */
@@ -105,15 +158,23 @@ public record CampaignFinding(
 
     /** Returns the short name, followed by those that earlier releases used. */
     public List<String> names() {
-      return Stream.concat(Stream.of(kind.violation()), kind.earlierViolations().stream())
-          .map(this::shortName)
-          .toList();
+      return names(unused -> true).distinct().toList();
     }
 
-    private String shortName(String violation) {
+    private Stream<String> names(Predicate<String> violations) {
+      return Stream.concat(
+          Stream.of(shortName()),
+          Stream.concat(Stream.of(kind.violation()), kind.earlierViolations().stream())
+              .filter(violations)
+              .flatMap(violation ->
+                  Stream.of(withoutVersion(system), system)
+                      .map(name -> shortName(name, workload, violation))));
+    }
+
+    private String shortName(String systemName, String scope, String violation) {
       CRC32 sum = new CRC32();
       sum.update(
-          String.join("\n", system, workload, kind.checker(), violation)
+          String.join("\n", systemName, scope, kind.checker(), violation)
               .getBytes(StandardCharsets.UTF_8));
       return String.format("F-%08x", sum.getValue());
     }

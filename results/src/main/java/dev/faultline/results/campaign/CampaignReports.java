@@ -63,6 +63,7 @@ public final class CampaignReports {
     if (findings.size() > MAX_ON_SCREEN) {
       screen.text("…", "and " + (findings.size() - MAX_ON_SCREEN) + " more, in campaign.html");
     }
+    comparison.broadAcceptances().forEach(warning -> screen.text("warning", warning));
     comparison
         .acceptedUnseen()
         .forEach((name, why) ->
@@ -136,6 +137,7 @@ public final class CampaignReports {
     if (!untested.isEmpty()) {
       document.paragraph("Assertions " + untested);
     }
+    comparison.broadAcceptances().forEach(warning -> document.paragraph("Warning: " + warning));
     document.link("Campaign report", "campaign.html");
     String cause = CommonCause.sentence(campaign);
     if (!cause.isEmpty()) {

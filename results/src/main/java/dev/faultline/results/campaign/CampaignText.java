@@ -211,8 +211,7 @@ public final class CampaignText {
         .filter(finding -> finding.status().open())
         .map(CampaignFinding::identity)
         .map(finding ->
-            "%s: # %s: %s"
-                .formatted(finding.shortName(), finding.workload(), finding.kind().title()))
+            "%s: # %s: %s".formatted(finding.shortName(), finding.scope(), finding.kind().title()))
         .map(line -> ScreenText.fitting(line.replaceAll("\\s+", " "), ScreenText.WIDTH))
         .toList();
   }
@@ -228,8 +227,8 @@ public final class CampaignText {
   static String where(CampaignFinding finding) {
     return "%s, %s workload: %s of %s in %s"
         .formatted(
-            finding.identity().system(),
-            finding.identity().workload(),
+            Identity.withoutVersion(finding.identity().system()),
+            finding.identity().scope(),
             finding.runs(),
             NumberText.count(finding.tried(), "run"),
             configurations(finding.places()));

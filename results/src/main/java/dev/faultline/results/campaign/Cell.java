@@ -6,6 +6,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
+import dev.faultline.results.campaign.CampaignFinding.Identity;
 import java.lang.module.ModuleDescriptor.Version;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -122,7 +123,8 @@ public record Cell(
    */
   boolean hasSameConfiguration(Cell other) {
     return place.equals(other.place)
-        && describeSystem().equals(other.describeSystem())
+        && Identity.withoutVersion(describeSystem())
+            .equals(Identity.withoutVersion(other.describeSystem()))
         && Objects.equals(options.get("arguments"), other.options.get("arguments"))
         && cluster.equals(other.cluster)
         && nodes == other.nodes

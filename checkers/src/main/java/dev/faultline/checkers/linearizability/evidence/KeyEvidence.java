@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability.evidence;
 
+import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.linearizability.objects.RegisterAnomalies;
@@ -161,6 +162,9 @@ public final class KeyEvidence {
     int impossible = Objects.requireNonNullElse(explanation.impossible(), blocked).invocation();
     return new Finding(
             Finding.Severity.VIOLATION, kind, claim, name, List.copyOf(events), List.of())
+        .with(
+            About.NOTHING.withFormerly(
+                explanation.formerly() == kind ? "" : explanation.formerly().word()))
         .withImpossibleEvent(history.place(Math.max(impossible, history.counterpart(impossible))));
   }
 

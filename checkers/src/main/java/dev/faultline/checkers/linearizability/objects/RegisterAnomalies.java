@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability.objects;
 
+import dev.faultline.checkers.faults.Disruptions;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
@@ -71,7 +72,7 @@ public final class RegisterAnomalies {
                   ObjectAnomaly.GARBAGE_READ,
                   wording.didAt(blocked) + ", but no client wrote that value"));
     }
-    return forked().or(this::lostWrite).or(this::cameBack).or(this::staleRead).or(this::wentBack);
+    return forked().or(() -> overwriter().map(this::missedWrite)).or(this::wentBack);
   }
 
   /**
@@ -149,54 +150,97 @@ public final class RegisterAnomalies {
   }
 
   /**
-   * Detects a lost write: several processes read the old value after an acknowledged write that no
-   * operation ever observed.
+   * Names a read that missed the acknowledged {@code write}. It is a stale read unless the history
+   * shows that the register itself went back, and not merely one replica.
    */
-  private Optional<Explanation> lostWrite() {
-    return overwriter()
-        .filter(write -> finders(valueOf(write)).findAny().isEmpty() && !comesAndGoes(write))
-        .filter(write ->
-            finders(seen)
-                .filter(o -> write.precedes(o) && !process(o).equals(process(blocked)))
-                .anyMatch(o -> !mayBeWrittenAgain(write, o)))
-        .map(write ->
-            new Explanation(
-                ObjectAnomaly.LOST_WRITE,
-                "%s, and no client ever read %s"
-                    .formatted(afterAcknowledged(write), Wording.text(valueOf(write))),
-                lastWriter()));
+  private Explanation missedWrite(Operation write) {
+    int rewritten =
+        writers()
+            .filter(o -> !o.precedes(write))
+            .mapToInt(Operation::invocation)
+            .min()
+            .orElse(Integer.MAX_VALUE);
+    List<Operation> misses =
+        finders(seen).filter(o -> write.precedes(o) && o.completion() < rewritten).toList();
+    boolean wasRead = finders(valueOf(write)).findAny().isPresent();
+    boolean othersMissed = misses.stream().anyMatch(o -> !process(o).equals(process(blocked)));
+    Optional<Operation> again = seenAgain(write).filter(misses::contains);
+    // Earlier releases considered neither nodes nor restarts.
+    ObjectAnomaly formerly =
+        !wasRead && othersMissed && !comesAndGoes(write)
+            ? ObjectAnomaly.LOST_WRITE
+            : again.isPresent() ? ObjectAnomaly.REVIVED_VALUE : ObjectAnomaly.STALE_READ;
+
+    Set<String> nodes = nodesOf(all);
+    Set<String> missing = nodesOf(misses);
+    // If the history names no nodes, each client may have a replica of its own.
+    boolean allMissed = nodes.isEmpty() ? othersMissed : misses.size() > 1 && missing.equals(nodes);
+    long restarted = restartedSince(write, nodes);
+    boolean allRestarted = restarted > 0 && restarted == nodes.size();
+    String sentence = afterAcknowledged(write);
+    if ((allRestarted || (allMissed && (again.isEmpty() || restarted > 0))) && isGone(write)) {
+      sentence +=
+          ", and no client ever read " + Wording.text(valueOf(write)) + (wasRead ? " again" : "");
+      return new Explanation(ObjectAnomaly.LOST_WRITE, sentence, lastWriter(), null, formerly);
+    }
+    if (again.isPresent() && missing.size() >= Math.min(2, nodes.size())) {
+      List<Operation> writer = lastWriter();
+      sentence +=
+          ", and later operations saw the old value too; "
+              + (writer.isEmpty()
+                  ? "all earlier writes seem to be lost"
+                  : restarted > 0
+                      ? "a node had restarted in between"
+                      : wording.written(writer.getFirst()) + " seems to have been applied twice");
+      List<Operation> further = Stream.concat(writer.stream(), again.stream()).toList();
+      return new Explanation(ObjectAnomaly.REVIVED_VALUE, sentence, further, null, formerly);
+    }
+    return new Explanation(ObjectAnomaly.STALE_READ, sentence, lastWriter(), null, formerly);
+  }
+
+  /** Returns whether nothing that the blocked operation missed was observed from then on. */
+  private boolean isGone(Operation write) {
+    Set<Json> missed =
+        all.stream()
+            .filter(o ->
+                leaves(o) != null && o.invocation() >= write.invocation() && o.precedes(blocked))
+            .map(this::valueOf)
+            .collect(Collectors.toSet());
+    return !comesAndGoes(blocked)
+        && all.stream()
+            .filter(o -> !o.precedes(blocked) && o.call().answer() == Call.Answer.OK)
+            .noneMatch(o -> seesOther(o) && missed.contains(needs(o)));
+  }
+
+  /** Returns the nodes to which the successful {@code operations} were sent. */
+  private Set<String> nodesOf(List<Operation> operations) {
+    return operations.stream()
+        .filter(o -> o.call().answer() == Call.Answer.OK)
+        .flatMap(o -> Stream.ofNullable(wording.history().node(o.invocation())))
+        .collect(Collectors.toSet());
+  }
+
+  private long restartedSince(Operation write, Set<String> nodes) {
+    Disruptions faults = Disruptions.of(wording.history());
+    return nodes.stream()
+        .filter(node -> faults.mayHaveRestarted(node, write.completion(), blocked.completion()))
+        .count();
   }
 
   /**
-   * Detects a resurrected value: an overwritten value reappeared, and later operations observed it
-   * too.
+   * Returns the next observation of {@code seen}, if that value came back and stayed after {@code
+   * write} had been observed.
    */
-  private Optional<Explanation> cameBack() {
-    Operation write = overwriter().orElse(null);
-    Operation later =
-        finders(seen)
-            .filter(blocked::precedes)
-            .min(Comparator.comparingInt(Operation::invocation))
-            .orElse(null);
+  private Optional<Operation> seenAgain(Operation write) {
     if (timesWritten() > 1
-        || write == null
-        || later == null
-        || mayBeWrittenAgain(write, later)
         || finders(valueOf(write)).noneMatch(o -> o.precedes(blocked))
         || finders(valueOf(write)).anyMatch(blocked::precedes)
         || comesAndGoes(blocked)) {
       return Optional.empty();
     }
-    List<Operation> writer = lastWriter();
-    String why =
-        writer.isEmpty()
-            ? "all earlier writes seem to be lost"
-            : wording.written(writer.getFirst()) + " seems to have been applied twice";
-    return Optional.of(
-        new Explanation(
-            ObjectAnomaly.REVIVED_VALUE,
-            afterAcknowledged(write) + ", and later operations saw the old value too; " + why,
-            Stream.concat(writer.stream(), Stream.of(later)).toList()));
+    return finders(seen)
+        .filter(blocked::precedes)
+        .min(Comparator.comparingInt(Operation::invocation));
   }
 
   /**
@@ -212,12 +256,6 @@ public final class RegisterAnomalies {
             .min()
             .orElse(Integer.MAX_VALUE);
     return finders(seen).anyMatch(o -> o.invocation() > other);
-  }
-
-  private Optional<Explanation> staleRead() {
-    return overwriter()
-        .map(write ->
-            new Explanation(ObjectAnomaly.STALE_READ, afterAcknowledged(write), lastWriter()));
   }
 
   /**
@@ -295,14 +333,6 @@ public final class RegisterAnomalies {
    */
   private List<Operation> lastWriter() {
     return writersBefore().max(Comparator.comparingInt(Operation::invocation)).stream().toList();
-  }
-
-  /**
-   * Returns whether {@code seen} may have been written again after {@code overwriting}, in time for
-   * {@code later} to observe it.
-   */
-  private boolean mayBeWrittenAgain(Operation overwriting, Operation later) {
-    return writers().anyMatch(o -> !o.precedes(overwriting) && o.invocation() < later.completion());
   }
 
   private Stream<Operation> writersBefore() {

@@ -8,7 +8,7 @@ public enum ObjectAnomaly implements Finding.Kind {
   NO_ORDER("Linearizability violation"),
   /** A read missed an acknowledged write. */
   STALE_READ("Stale read"),
-  /** Several reads missed an acknowledged write, and no client ever saw its value. */
+  /** An acknowledged write is gone from every node, and no client saw its value again. */
   LOST_WRITE("Lost write"),
   /** An overwritten value came back and stayed. */
   REVIVED_VALUE("Resurrected value"),

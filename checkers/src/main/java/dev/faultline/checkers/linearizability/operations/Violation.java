@@ -43,12 +43,22 @@ public record Violation(
    * @param sentence what happened, without the anomaly's title or a final period
    * @param further the operations that the sentence mentions in addition to the kept ones
    * @param impossible the operation with the impossible result, or null if it is the blocked one
+   * @param formerly the kind that earlier releases gave the same violation
    */
   public record Explanation(
       ObjectAnomaly kind,
       String sentence,
       List<Operation> further,
-      @Nullable Operation impossible) {
+      @Nullable Operation impossible,
+      ObjectAnomaly formerly) {
+
+    public Explanation(
+        ObjectAnomaly kind,
+        String sentence,
+        List<Operation> further,
+        @Nullable Operation impossible) {
+      this(kind, sentence, further, impossible, kind);
+    }
 
     public Explanation(ObjectAnomaly kind, String sentence, List<Operation> further) {
       this(kind, sentence, further, null);

@@ -95,6 +95,10 @@ public final class Wording {
     return value instanceof Json.Null ? "empty" : text(value);
   }
 
+  public History history() {
+    return history;
+  }
+
   public String client(int event) {
     return history.clientName(history.process(event));
   }

@@ -4,7 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Script;
 import dev.faultline.checkers.Sentences;
+import dev.faultline.checkers.faults.Phase;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryBuilder;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.Model;
 import dev.faultline.checkers.linearizability.OneKey;
 import dev.faultline.checkers.linearizability.operations.Limits;
@@ -14,9 +19,12 @@ import dev.faultline.checkers.linearizability.operations.Violation;
 import dev.faultline.checkers.linearizability.operations.Violation.Explanation;
 import dev.faultline.checkers.linearizability.operations.Wording;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * When an anomaly of a register is named, and when it must not be. Process 9 makes the operation
@@ -207,9 +215,9 @@ class RegisterAnomaliesTest {
     }
 
     @Test
-    void isNotLostForOneProcess() {
+    void isLostIfTheOnlyNodeKeepsMissingIt() {
       script.did(0, "write", "1").did(2, "write", "2").did(9, "read", "1").did(9, "read", "1");
-      assertTold(ObjectAnomaly.STALE_READ);
+      assertTold(ObjectAnomaly.LOST_WRITE);
     }
 
     @Test
@@ -287,10 +295,10 @@ class RegisterAnomaliesTest {
     }
 
     @Test
-    void mayHaveBeenWrittenAgain() {
+    void isALostWriteIfItWasWrittenTwice() {
       script.did(0, "write", "1").did(0, "write", "1").did(1, "write", "2").did(2, "read", "2");
       script.did(9, "read", "1").did(3, "read", "1");
-      assertTold(ObjectAnomaly.STALE_READ);
+      assertTold(ObjectAnomaly.LOST_WRITE);
     }
 
     @Test
@@ -414,6 +422,41 @@ class RegisterAnomaliesTest {
       more.did(2, "write", "2");
     }
     assertThat(find(more.did(9, "read", "1").history())).isEmpty();
+  }
+
+  /** A step is a node with a write or read and its value, or a node that loses power. */
+  @ParameterizedTest
+  @CsvSource({
+    "n1:write:2 n2:read:1 n2:read:1, STALE_READ, LOST_WRITE",
+    "n1:write:2 n1:read:2 n2:read:1 n2:read:1, STALE_READ, REVIVED_VALUE",
+    "n1:write:2 n2:read:1 n1:read:1, LOST_WRITE, LOST_WRITE",
+    "n1:write:2 n1 n1:read:1, LOST_WRITE, STALE_READ",
+    "n1:write:2 n1:read:2 n1 n1:read:1 n1:read:1, LOST_WRITE, REVIVED_VALUE",
+    "n1:write:2 n1 n1:read:1 n1:read:2, STALE_READ, STALE_READ",
+    "n1:write:2 n2 n2:read:1, STALE_READ, STALE_READ"
+  })
+  void aWriteIsLostOnlyIfNoNodeHasIt(String steps, ObjectAnomaly kind, ObjectAnomaly formerly) {
+    HistoryBuilder history = new HistoryBuilder();
+    int staleReader = 9;
+    for (String step : ("n1:write:1 " + steps).split(" ", -1)) {
+      String[] words = step.split(":", -1);
+      if (words.length == 1) {
+        Json phase =
+            new Json.Obj(Map.of("phase", Json.of(Phase.POWER_FAILED)))
+                .with(Phase.NODES, Json.array(Json.of(step)));
+        history.append(
+            new Event(0, Event.NEMESIS, EventType.INFO, "phase", null, phase, null, null, null));
+        continue;
+      }
+      int process = step.endsWith("read:1") ? staleReader++ : 0;
+      Json value = Json.of(Long.parseLong(words[2]));
+      for (EventType type : List.of(EventType.INVOKE, EventType.OK)) {
+        history.append(new Event(0, process, type, words[1], "k", value, words[0], null, null));
+      }
+    }
+    Explanation named = find(history.build()).orElseThrow();
+    assertThat(named.kind()).isEqualTo(kind);
+    assertThat(named.formerly()).isEqualTo(formerly);
   }
 
   private Script failed(int process, String f, String value) {

@@ -4,6 +4,7 @@ import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.async.ResultCallback;
 import com.github.dockerjava.api.model.Frame;
 import com.github.dockerjava.api.model.WaitResponse;
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.NodeExit;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -31,7 +32,7 @@ final class ContainerIncarnation {
   private final BooleanSupplier diskIsToBlame;
   private final IntPredicate isExitAcceptable;
   private final NodeLogWriter output;
-  private volatile boolean mayEnd;
+  private volatile AllowedExit allowed = AllowedExit.NONE;
   private volatile boolean hasExited;
   private volatile boolean isKilled;
   private volatile boolean endBelieved;
@@ -89,11 +90,11 @@ final class ContainerIncarnation {
     public void onNext(WaitResponse end) {
       hasExited = true;
       awaitLog();
-      if (isEndExcused()) {
+      if (allowed.includes(end.getStatusCode()) || diskIsToBlame.getAsBoolean()) {
         return;
       }
       if (isExitAcceptable.test(end.getStatusCode())) {
-        mayEnd = true;
+        allowed = AllowedExit.ANY;
       } else {
         endBelieved = watch.exited(new NodeExit(node, end.getStatusCode()));
       }
@@ -101,7 +102,7 @@ final class ContainerIncarnation {
 
     @Override
     public void onError(Throwable failure) {
-      if (!hasExited && !mayEnd) {
+      if (!hasExited && allowed == AllowedExit.NONE) {
         watch.lostSight(failure);
       }
       super.onError(failure);
@@ -110,7 +111,7 @@ final class ContainerIncarnation {
 
   /** Records that Faultline is about to kill or stop this incarnation. */
   void markKilled() {
-    mayEnd = true;
+    allowed = AllowedExit.ANY;
     isKilled = true;
   }
 
@@ -119,14 +120,14 @@ final class ContainerIncarnation {
     return hasExited || isKilled;
   }
 
-  /** Sets whether an exit of this incarnation is expected from now on. */
-  void mayEnd(boolean may) {
-    mayEnd = may;
+  /** Sets which exits of this incarnation are expected from now on. */
+  void mayEnd(AllowedExit exits) {
+    allowed = isKilled ? AllowedExit.ANY : exits;
   }
 
   /** Returns whether an exit is expected, or is explained by an injected disk error. */
   boolean isEndExcused() {
-    return mayEnd || diskIsToBlame.getAsBoolean();
+    return allowed != AllowedExit.NONE || diskIsToBlame.getAsBoolean();
   }
 
   /**

@@ -18,6 +18,7 @@ import com.github.dockerjava.api.model.MountType;
 import com.github.dockerjava.api.model.Volume;
 import com.github.dockerjava.api.model.VolumesFrom;
 import com.google.common.collect.Maps;
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.Service;
@@ -92,7 +93,7 @@ final class NodeContainer implements ClusterNode {
   private Launch command;
   private int erasures;
   private volatile String id;
-  private boolean mayEnd;
+  private AllowedExit allowed = AllowedExit.NONE;
   private boolean isWantedDown;
   private volatile @Nullable ContainerIncarnation incarnation;
 
@@ -363,7 +364,7 @@ final class NodeContainer implements ClusterNode {
             infrastructure.watch,
             disk.nodeBegins(),
             exitCode -> isExitAcceptable(exitCode, incarnation));
-    next.mayEnd(mayEnd);
+    next.mayEnd(allowed);
     next.listen();
     try {
       client.startContainerCmd(id).exec();
@@ -403,15 +404,15 @@ final class NodeContainer implements ClusterNode {
   }
 
   /**
-   * Sets whether an exit is expected. This does not affect an incarnation that has already exited,
+   * Sets which exits are expected. This does not affect an incarnation that has already exited,
    * even if its exit has not been reported yet.
    */
   @Override
-  public void mayEnd(boolean may) {
-    mayEnd = may;
+  public void mayEnd(AllowedExit exits) {
+    allowed = exits;
     ContainerIncarnation current = incarnation;
     if (current != null && isRunning()) {
-      current.mayEnd(may);
+      current.mayEnd(exits);
     }
   }
 

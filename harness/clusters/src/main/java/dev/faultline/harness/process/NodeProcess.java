@@ -1,5 +1,6 @@
 package dev.faultline.harness.process;
 
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.ledger.RunLedger;
@@ -70,7 +71,7 @@ final class NodeProcess implements ClusterNode {
   private final IntConsumer onUnaskedExit;
   private final NodeDisk disk;
   private final ProcessMarker marker = ProcessMarker.random();
-  private volatile boolean mayEnd;
+  private volatile AllowedExit allowed = AllowedExit.NONE;
   private volatile @Nullable Life life;
 
   /**
@@ -109,6 +110,7 @@ final class NodeProcess implements ClusterNode {
     private final NodeProgram program;
     private final BooleanSupplier diskIsToBlame;
     private volatile boolean endAskedFor;
+    private volatile AllowedExit excused = allowed;
 
     /**
      * The processes that were sent SIGTERM. They are remembered because children cannot be found
@@ -128,7 +130,7 @@ final class NodeProcess implements ClusterNode {
     private void reportExit() {
       try {
         int exitCode = program.awaitExit();
-        if (!isEndExcused()) {
+        if (!endAskedFor && !excused.includes(exitCode) && !diskIsToBlame.getAsBoolean()) {
           onUnaskedExit.accept(exitCode);
         }
       } catch (InterruptedException unused) {
@@ -141,7 +143,7 @@ final class NodeProcess implements ClusterNode {
      * error.
      */
     boolean isEndExcused() {
-      return endAskedFor || mayEnd || diskIsToBlame.getAsBoolean();
+      return endAskedFor || excused != AllowedExit.NONE || diskIsToBlame.getAsBoolean();
     }
 
     /**
@@ -217,16 +219,16 @@ final class NodeProcess implements ClusterNode {
   }
 
   /**
-   * Sets whether an exit is expected. When this is turned off, an exit that has already happened
-   * stays excused, even if it has not been reported yet.
+   * Sets which exits are expected. When that is narrowed, an exit that has already happened stays
+   * excused, even if it has not been reported yet.
    */
   @Override
-  public void mayEnd(boolean may) {
+  public void mayEnd(AllowedExit exits) {
     Life current = life;
-    if (!may && current != null && !current.program.isRunning()) {
-      current.endAskedFor = true;
+    if (current != null && (exits.compareTo(current.excused) > 0 || current.program.isRunning())) {
+      current.excused = exits;
     }
-    mayEnd = may;
+    allowed = exits;
   }
 
   @Override

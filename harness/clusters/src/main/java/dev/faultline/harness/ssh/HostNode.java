@@ -1,5 +1,6 @@
 package dev.faultline.harness.ssh;
 
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ClusterEvents;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.cluster.NodeExit;
@@ -58,7 +59,7 @@ final class HostNode implements ClusterNode {
   private final boolean clockMayBeSet;
   private Launch launch;
   private volatile Life life = new Life(() -> false);
-  private volatile boolean mayEnd;
+  private volatile AllowedExit allowed = AllowedExit.NONE;
   private volatile long mightEndNanos = System.nanoTime() - NOTICED_WITHIN_NANOS;
 
   /** One incarnation of the node, from a start to the next exit. */
@@ -174,7 +175,10 @@ final class HostNode implements ClusterNode {
 
   /** Reports an unexpected exit once, unless a disk fault caused it. */
   private void exited(Life of, String code) {
-    if (!code.isEmpty() && !mayEnd && of.settle() && !of.diskIsToBlame.getAsBoolean()) {
+    if (!code.isEmpty()
+        && !allowed.includes(Integer.parseInt(code))
+        && of.settle()
+        && !of.diskIsToBlame.getAsBoolean()) {
       events.exited(new NodeExit(name, Integer.parseInt(code)));
     }
   }
@@ -189,7 +193,7 @@ final class HostNode implements ClusterNode {
 
   /** Returns whether a custom fault may be rebooting the host. */
   boolean mayRestart() {
-    return mayEnd || System.nanoTime() - mightEndNanos < NOTICED_WITHIN_NANOS;
+    return allowed != AllowedExit.NONE || System.nanoTime() - mightEndNanos < NOTICED_WITHIN_NANOS;
   }
 
   /**
@@ -231,7 +235,7 @@ final class HostNode implements ClusterNode {
       case "running" -> NodeCondition.RUNNING;
       case "paused" -> NodeCondition.PAUSED;
       default ->
-          life.isSettled() || mayEnd || life.diskIsToBlame.getAsBoolean()
+          life.isSettled() || allowed != AllowedExit.NONE || life.diskIsToBlame.getAsBoolean()
               ? NodeCondition.DOWN
               : NodeCondition.EXITED;
     };
@@ -285,14 +289,14 @@ final class HostNode implements ClusterNode {
    * noticed only afterwards.
    */
   @Override
-  public void mayEnd(boolean may) throws IOException {
-    if (!may && mayEnd && condition() == NodeCondition.DOWN) {
+  public void mayEnd(AllowedExit exits) throws IOException {
+    if (exits.compareTo(allowed) < 0 && condition() == NodeCondition.DOWN) {
       life.settle();
     }
-    if (mayEnd) {
+    if (allowed != AllowedExit.NONE) {
       mightEndNanos = System.nanoTime();
     }
-    mayEnd = may;
+    allowed = exits;
   }
 
   @Override

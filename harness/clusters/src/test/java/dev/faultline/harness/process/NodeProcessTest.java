@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.disk.NodeDisk;
 import dev.faultline.harness.ledger.ProcessTable;
 import dev.faultline.harness.ledger.RunLedger;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -141,19 +143,29 @@ class NodeProcessTest {
     Files.createDirectories(data.resolve("member"));
     Files.writeString(data.resolve("member/log"), "what it had promised");
     NodeProcess process = process("sh", "-c", "exit 0");
-    process.mayEnd(true);
+    process.mayEnd(AllowedExit.ORDERLY);
     process.start();
     await().until(() -> process.condition() == NodeCondition.DOWN);
     process.erase();
     assertThat(data).isEmptyDirectory();
 
     process.join(List.of("n1", "n2"));
-    process.mayEnd(false);
+    process.mayEnd(AllowedExit.NONE);
     await()
         .untilAsserted(
             () -> assertThat(directory.resolve("logs/node.log")).hasContent("joins [n1, n2]"));
     assertThat(process.condition()).isEqualTo(NodeCondition.RUNNING);
     assertThat(unaskedExits).isEmpty();
+  }
+
+  @Test
+  void anAbortDuringAMembershipChangeIsReported() throws IOException {
+    NodeProcess process = process("sh", "-c", "ulimit -c 0; kill -ABRT $$");
+    process.mayEnd(AllowedExit.during(Set.of("member")));
+    process.start();
+    await().untilAsserted(() -> assertThat(unaskedExits).containsExactly(134));
+    assertThat(AllowedExit.during(Set.of("member")).includes(1)).isTrue();
+    assertThat(AllowedExit.during(Set.of("member", "custom")).includes(134)).isTrue();
   }
 
   @Test

@@ -111,11 +111,8 @@ public interface ClusterNode {
     throw new UnsupportedOperationException("the clocks of this node cannot be read");
   }
 
-  /**
-   * Sets whether the node is allowed to exit on its own. Otherwise an exit is reported as
-   * unexpected.
-   */
-  void mayEnd(boolean may) throws IOException;
+  /** Sets how the node is allowed to exit on its own. Any other exit is reported as unexpected. */
+  void mayEnd(AllowedExit exits) throws IOException;
 
   /** Kills the node and erases its data. */
   default void erase() throws IOException {

@@ -361,7 +361,7 @@ public final class ThreadedCluster implements ManagedCluster {
         one -> {
           Set<String> of = excuses.computeIfAbsent(node, unused2 -> new HashSet<>());
           var unused = may ? of.add(fault) : of.remove(fault);
-          one.mayEnd(!of.isEmpty());
+          one.mayEnd(AllowedExit.during(of));
         });
   }
 

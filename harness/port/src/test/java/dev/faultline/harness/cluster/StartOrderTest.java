@@ -92,7 +92,7 @@ class StartOrderTest {
     }
 
     @Override
-    public void mayEnd(boolean may) {}
+    public void mayEnd(AllowedExit exits) {}
 
     @Override
     public void end() {}

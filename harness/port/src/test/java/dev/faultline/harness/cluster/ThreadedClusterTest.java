@@ -198,7 +198,7 @@ class ThreadedClusterTest {
     }
 
     @Override
-    public void mayEnd(boolean may) {}
+    public void mayEnd(AllowedExit exits) {}
 
     @Override
     public void join(List<String> members) {

@@ -2,10 +2,11 @@ package dev.faultline.harness.simulation.programs;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
-import dev.faultline.checkers.logs.CrashMessage;
+import dev.faultline.checkers.logs.ExitCause;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.CapabilityTable;
 import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.MemberChanges;
@@ -552,7 +553,9 @@ public final class ProgramCluster extends VirtualCluster {
     ProgramNode node = node(name);
     // Such a node is restarted when the disk recovers or the fault ends.
     boolean isExcused =
-        node.machine.hasDiskRefused() || node.isTerminating || !node.faultsThatMayCrash.isEmpty();
+        node.machine.hasDiskRefused()
+            || node.isTerminating
+            || AllowedExit.during(node.faultsThatMayCrash).includes(code);
     perform(
         "handle the exit of " + name,
         () -> {
@@ -568,8 +571,7 @@ public final class ProgramCluster extends VirtualCluster {
     ProgramNode node = node(name);
     String missed = node.machine.missed();
     if (missed == null) {
-      events.exited(
-          new NodeExit(name, code, node.hasLostPower ? CrashMessage.AFTER_POWER_LOSS : ""));
+      events.exited(new NodeExit(name, code, node.hasLostPower ? ExitCause.AFTER_POWER_LOSS : ""));
     } else {
       events.lost(RefusalMessage.of(name, code, missed, log(name)));
     }

@@ -1,0 +1,75 @@
+package dev.faultline.results.campaign;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.faultline.results.FindingKind;
+import dev.faultline.results.campaign.CampaignFinding.Identity;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class IdentityTest {
+
+  private static Identity exit(String system, String workload, String symptom) {
+    return new Identity(system, workload, new FindingKind("logs", "exited unasked: " + symptom));
+  }
+
+  @Test
+  void acceptingOneCrashAcceptsNoOther() {
+    List<Identity> crashes =
+        Stream.of(
+                "logged KeyError: 'absent'",
+                "logged panic: corrupt",
+                "killed by SIGSEGV",
+                "last logged bye",
+                "exit code 1",
+                "exit code 3")
+            .map(symptom -> exit("store", "register", symptom))
+            .toList();
+    for (Identity crash : crashes) {
+      Set<String> precise = Set.of(crash.shortName());
+      assertThat(crashes)
+          .filteredOn(each -> each.acceptedAs(precise).isPresent())
+          .containsExactly(crash);
+      assertThat(crash.broadAcceptance(precise)).isEmpty();
+      assertThat(crash.broadAcceptance(Set.of("F-37b95648")).orElseThrow())
+          .contains("F-37b95648", crash.shortName());
+    }
+  }
+
+  @Test
+  void theVersionDoesNotMatter() {
+    Identity plain =
+        new Identity("etcd", "register", new FindingKind("linearizable", "stale-read"));
+    Identity versioned = new Identity("etcd:3.4.23", "register", plain.kind());
+    assertThat(versioned).isEqualTo(plain).hasSameHashCodeAs(plain);
+    assertThat(versioned.shortName()).isEqualTo(plain.shortName());
+    Set<String> released = Set.of("F-51dc0507");
+    assertThat(versioned.acceptedAs(released)).isPresent();
+    assertThat(versioned.broadAcceptance(released)).isEmpty();
+  }
+
+  @Test
+  void anInvariantHasOneIdentifierForAllWorkloads() {
+    assertThat(exit("raft", "register", "one-vote").shortName())
+        .isEqualTo(exit("raft", "set", "one-vote").shortName());
+  }
+
+  @Test
+  void aFormerNameAcceptsOnlyTheFindingsThatHadIt() {
+    FindingKind stale = new FindingKind("linearizable", "stale-read");
+    RunOutcome renamed =
+        Campaigns.broken(new FindingKind("linearizable", "lost-write", "stale-read"));
+    RunOutcome lost = Campaigns.broken(new FindingKind("linearizable", "lost-write"));
+
+    var one =
+        new CampaignComparison(Campaigns.accepting(Campaigns.night(0, renamed), stale), List.of());
+    assertThat(one.findings()).singleElement().matches(finding -> !finding.status().open());
+    assertThat(one.broadAcceptances()).hasSize(1);
+    var both =
+        new CampaignComparison(
+            Campaigns.accepting(Campaigns.night(0, renamed, lost), stale), List.of());
+    assertThat(both.findings()).singleElement().matches(finding -> finding.status().open());
+  }
+}
