@@ -3,6 +3,7 @@ package dev.faultline.results;
 import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.commands.CommandsChecker;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
@@ -190,7 +191,9 @@ final class FinalScreen {
   /** Returns the last lines of a log, which explain a crash, or the first of other evidence. */
   private static List<String> further(Finding finding, boolean isLog) {
     List<String> lines = finding.lines();
-    int count = Math.min(MAX_FURTHER_LINES, lines.size());
+    boolean areOperations = finding.is(CommandsChecker.Failure.BROKEN_HISTORY);
+    int count =
+        Math.min(areOperations ? FindingEvidence.MAX_OPERATIONS : MAX_FURTHER_LINES, lines.size());
     return isLog ? lines.subList(lines.size() - count, lines.size()) : lines.subList(0, count);
   }
 

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class FindingEvidence {
 
   /** The maximum number of operations on a screen. The results file has all of them. */
-  private static final int MAX_OPERATIONS = 9;
+  static final int MAX_OPERATIONS = 9;
 
   /** The maximum number of faults listed that started and ended between the operations. */
   private static final int MAX_BETWEEN = 3;

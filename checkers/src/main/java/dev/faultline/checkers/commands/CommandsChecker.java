@@ -9,24 +9,16 @@ import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Times;
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.AssertionsChecker;
-import dev.faultline.checkers.automatic.AutomaticChecker;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
-import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.history.OperationError;
-import dev.faultline.checkers.logs.LogFiles;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that every test command exited with code 0, and that the histories which the commands
@@ -63,7 +55,7 @@ public final class CommandsChecker implements Checker {
     /** A command exited with a code other than 0. */
     FAILED_COMMAND("Test command failed"),
     /** A history that a command recorded is INVALID. */
-    BROKEN_HISTORY("Invalid recorded history");
+    BROKEN_HISTORY("Violation in a recorded history");
 
     private final String title;
 
@@ -76,9 +68,6 @@ public final class CommandsChecker implements Checker {
       return title;
     }
   }
-
-  /** The combined result of checking the histories that commands recorded. */
-  private record Histories(int count, List<Finding> findings, Optional<String> unknown) {}
 
   /** Returns the error to record for a command that exited with the nonzero {@code code}. */
   public static OperationError exited(int code, String output) {
@@ -110,11 +99,13 @@ public final class CommandsChecker implements Checker {
     String missed = null;
     String setupError = null;
     boolean onlyHealth = true;
+    boolean wasStopped = false;
     int setupComplete = AssertionsChecker.lateSetupEvent(history);
     for (int i = 0; i < history.size(); i++) {
       if (history.process(i) >= 0) {
         commands.add(history.f(i));
         succeeded += history.type(i) == EventType.OK ? 1 : 0;
+        wasStopped |= history.type(i) == EventType.INFO;
         OperationError error = history.error(i);
         if (history.type(i) == EventType.INVOKE) {
           onlyHealth &=
@@ -132,20 +123,21 @@ public final class CommandsChecker implements Checker {
         }
       }
     }
-    Histories histories = histories(recording.logDirectory(), budget);
+    RecordedHistories histories =
+        new RecordedHistories(recording.logDirectory(), wasStopped, budget);
     List<Finding> findings = new ArrayList<>(failed.values());
-    findings.addAll(histories.findings);
-    String unknown = missed != null ? missed : histories.unknown.orElse(null);
+    findings.addAll(histories.findings());
+    String unknown = missed != null ? missed : histories.unknown().orElse(null);
     return new Judgement(
             findings,
             onlyHealth
                 ? Counted.of(succeeded, "health check") + " passed (there are no test commands)"
-                : summary(succeeded, commands.size(), histories.count),
+                : summary(succeeded, commands.size(), histories.count()),
             setupError != null
                 ? setupError
                 : succeeded == 0 ? "no test command succeeded" : unknown)
         .with("succeeded", succeeded)
-        .with("histories", histories.count)
+        .with("histories", histories.count())
         .by(NAME, startNanos);
   }
 
@@ -185,49 +177,5 @@ public final class CommandsChecker implements Checker {
             lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size()))
         .with(About.NOTHING.withWhich(command))
         .withImpossibleEvent(event);
-  }
-
-  private static Histories histories(@Nullable Path logs, Budget budget) {
-    List<Finding> findings = new ArrayList<>();
-    Optional<String> unknown = Optional.empty();
-    int count = 0;
-    try {
-      for (Path file : files(logs)) {
-        count++;
-        String name = String.valueOf(file.getFileName());
-        History history = HistoryImport.read(file, Optional.empty());
-        CheckResult result = new AutomaticChecker().check(history, budget);
-        if (result.verdict() instanceof Verdict.Invalid) {
-          findings.add(broken(name, result));
-        } else if (result.verdict() instanceof Verdict.Unknown(String reason)) {
-          unknown = Optional.of(name + ": " + reason);
-        }
-      }
-    } catch (IOException e) {
-      unknown =
-          Optional.of("a history that a test command recorded cannot be read: " + e.getMessage());
-    }
-    return new Histories(count, findings, unknown);
-  }
-
-  private static Finding broken(String name, CheckResult result) {
-    String kind =
-        result.violations().stream().findFirst().map(Finding::kind).orElse(result.checker());
-    return new Finding(
-            Finding.Severity.VIOLATION,
-            Failure.BROKEN_HISTORY,
-            Failure.BROKEN_HISTORY.headline(name + ": " + result.summary()),
-            null,
-            List.of(),
-            List.of())
-        .with(About.NOTHING.withWhich(kind));
-  }
-
-  private static List<Path> files(@Nullable Path logs) throws IOException {
-    List<Path> files = new ArrayList<>();
-    for (Path program : LogFiles.in(logs, "*")) {
-      files.addAll(LogFiles.in(program.resolve(HISTORIES), "*"));
-    }
-    return files;
   }
 }

@@ -7,7 +7,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.PriorityQueue;
@@ -21,7 +23,14 @@ import org.jspecify.annotations.Nullable;
  * timestamps are treated as concurrent, so invocations come first. Processes keep their numbers
  * unless two files use the same one. In that case all are renumbered by process and file name.
  */
-final class ClientHistories extends GeneratedTextStream {
+public final class ClientHistories extends GeneratedTextStream {
+
+  /**
+   * Start times that differ by this factor have different units, such as seconds and milliseconds.
+   */
+  private static final long MIN_UNIT_RATIO = 900;
+
+  private static final long MIN_UNIX_SECONDS = 1_000_000_000;
 
   /** A cursor over one client's history. */
   private static final class Client {
@@ -74,9 +83,60 @@ final class ClientHistories extends GeneratedTextStream {
   }
 
   static InputStream of(List<Path> files) throws IOException {
-    List<Client> clients = new ArrayList<>();
+    Map<Path, History> histories = new LinkedHashMap<>();
     for (Path file : files) {
-      History history = HistoryImport.read(file, Optional.empty());
+      histories.put(file, HistoryImport.read(file, Optional.empty()));
+    }
+    return new ClientHistories(clientsOf(histories));
+  }
+
+  /**
+   * Merges two or more histories that were read from files. Clients are named after their file.
+   *
+   * @throws HistoryFormatException if a history has no timestamps
+   */
+  public static History merge(Map<Path, History> histories) throws HistoryFormatException {
+    List<PlacedEvent> events = new ArrayList<>();
+    Map<Integer, String> names = new HashMap<>();
+    Doubt doubt = null;
+    List<Client> clients = clientsOf(histories);
+    for (Client client : clients) {
+      History history = client.history;
+      Map<Integer, Integer> processes = new HashMap<>();
+      for (int i = 0; i < history.size(); i++) {
+        Event event = history.event(i).at(HistoryBuilder.recordedTime(history, i));
+        if (!event.isNemesis()) {
+          int process = processes.computeIfAbsent(event.process(), unused -> names.size());
+          names.putIfAbsent(process, history.clientName(event.process()) + " of " + client.name);
+          event = event.withProcess(process);
+        }
+        events.add(new PlacedEvent(event, i + 1, 1));
+      }
+      doubt =
+          history
+              .doubt()
+              .or(() -> history.otherOrder().map(other -> new Doubt(other.where(), false)))
+              .orElse(doubt);
+    }
+    LongSummaryStatistics starts =
+        clients.stream()
+            .filter(client -> !client.isOver())
+            .mapToLong(Client::time)
+            .summaryStatistics();
+    if (starts.getMax() / MIN_UNIT_RATIO > Math.max(starts.getMin(), MIN_UNIX_SECONDS)) {
+      doubt = new Doubt("the files seem to use different clocks or units of time", true);
+    }
+    return new EventOrderResolver(histories.keySet().iterator().next(), events, false, names, doubt)
+        .history(Optional.of(EventOrder.TIME));
+  }
+
+  private static List<Client> clientsOf(Map<Path, History> histories)
+      throws HistoryFormatException {
+    List<Path> files = List.copyOf(histories.keySet());
+    List<Client> clients = new ArrayList<>();
+    for (Map.Entry<Path, History> entry : histories.entrySet()) {
+      Path file = entry.getKey();
+      History history = entry.getValue();
       if (history.size() > 1 && HistoryBuilder.recordedTime(history, history.size() - 1) == 0) {
         throw new HistoryFormatException(
             file,
@@ -86,7 +146,7 @@ final class ClientHistories extends GeneratedTextStream {
       }
       clients.add(new Client(file, history));
     }
-    return new ClientHistories(clients);
+    return clients;
   }
 
   @Override

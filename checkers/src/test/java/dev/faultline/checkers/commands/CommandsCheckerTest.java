@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.Budget;
 import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Recording;
 import dev.faultline.checkers.Sentences;
 import dev.faultline.checkers.Verdict;
@@ -104,14 +105,70 @@ class CommandsCheckerTest {
     assertThat(check().verdict()).isEqualTo(Verdict.valid());
     assertThat(check().summary()).endsWith(", and the history that they recorded is valid");
     Files.writeString(
-        own.resolve("b.ndjson"),
-        sound.replace(
-            "\"ok\",\"f\":\"read\",\"key\":\"x\",\"value\":1",
-            "\"ok\",\"f\":\"read\",\"key\":\"x\",\"value\":2"));
-    CheckResult result = check();
-    assertThat(result.verdict()).isEqualTo(Verdict.invalid());
-    assertThat(result.summary())
-        .startsWith("Invalid recorded history: b.ndjson: Garbage read: client 1 read x=2");
+        own.resolve("b.ndjson"), sound.replace("\"x\"", "\"y\"").replaceFirst("1}\n$", "2}\n"));
+    assertThat(check().verdict()).isEqualTo(Verdict.invalid());
+    assertThat(check().summary()).contains("b.ndjson: Garbage read: client 1 read y=2");
+
+    Files.writeString(own.resolve("b.ndjson"), sound);
+    assertThat(check().verdict()).isInstanceOf(Verdict.Unknown.class);
+    assertThat(check().summary()).contains("no timestamps");
+  }
+
+  @Test
+  void aCommandMayReadWhatAnotherOneWrote() throws IOException {
+    recorded(
+        "writer", "1800000000001 1800000000002 read null", "1800000000005 1800000000006 write 7");
+    recorded("reader", "1800000000008 1800000000009 read 7");
+    recorded("idle");
+    assertThat(check().verdict()).isEqualTo(Verdict.valid());
+  }
+
+  @Test
+  void aViolationAcrossFilesIsFoundWithItsOperations() throws IOException {
+    recorded("a", "1 2 write 7", "7 8 read 7");
+    recorded("b", "3 4 write 8", "5 6 read 8");
+    Finding finding = check().violations().getFirst();
+    assertThat(finding.about().which()).isEqualTo("stale-read");
+    assertThat(finding.lines()).anyMatch(line -> line.endsWith("of b: write x 8 ok"));
+    assertThat(finding.lines().getLast()).endsWith("of a: read x → 7 ok <- impossible result");
+  }
+
+  @Test
+  void differentUnitsOfTimeProveNoOrder() throws IOException {
+    recorded("micros", "1800000000001000 1800000000002000 write 7");
+    recorded("millis", "1800000000003 1800000000004 read 7");
+    assertThat(check().verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  @Test
+  void equalTimestampsProveNoOrder() throws IOException {
+    recorded("a", "1 3 write 7", "3 5 read 7");
+    recorded("b", "1 3 read null", "3 4 read null");
+    assertThat(check().violations()).isEmpty();
+  }
+
+  @Test
+  void aStoppedCommandMayNotHaveFlushedItsWrites() throws IOException {
+    ran("parallel_driver_a", EventType.INFO, new OperationError("ended", "", false));
+    recorded("a");
+    recorded("b", "1 2 write 8", "3 4 read 7");
+    assertThat(check().verdict()).isInstanceOf(Verdict.Unknown.class);
+  }
+
+  /** Writes operations on one key, each given as its start, end, function and value. */
+  private void recorded(String file, String... operations) throws IOException {
+    ran("anytime_" + file, EventType.OK, null);
+    List<String> lines = new ArrayList<>();
+    for (String operation : operations) {
+      String[] words = operation.split(" ", -1);
+      String event =
+          "{\"time\":%s,\"process\":0,\"type\":\"%s\",\"f\":\"%s\",\"key\":\"x\",\"value\":%s}";
+      lines.add(
+          event.formatted(
+              words[0], "invoke", words[2], words[2].equals("read") ? "null" : words[3]));
+      lines.add(event.formatted(words[1], "ok", words[2], words[3]));
+    }
+    Files.write(Files.createDirectories(logs.resolve("commands/histories")).resolve(file), lines);
   }
 
   private void ran(String command, EventType end, @Nullable OperationError error) {

@@ -32,6 +32,7 @@ class Proof {
 
   note() {
     const { proof, proofLeftOut, key } = this.violation, all = proof.length + proofLeftOut;
+    if (!all && this.violation.checker === "commands") return "From the output of the test commands. Times in a recorded history are not those of the timeline.";
     if (!all) return `Reported by the ${this.violation.checker} checker.`;
     if (this.violation.checker === "rules" && this.violation.lines.length) return this.violation.lines.join(" ");
     return `${plural(all, "operation")}${key ? ` on ${key}` : ""}.${proofLeftOut ? ` Only ${proof.length} are drawn.` : ""}`;

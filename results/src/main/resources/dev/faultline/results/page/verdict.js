@@ -60,7 +60,7 @@ function realTest() {
     $("ul", { class: "facts" },
       run.deviation && fact(run.deviation, "bug injected on purpose", true),
       fact(`${effective} of ${story.faults.length}`, `faults took effect${missing.length ? `; no effect from ${listed(missing)}` : ""}`, missing.length > 0),
-      fact(count(met), `operations ran during a fault${met ? `; ${percent(answered / met)} got a response` : ""}`, effective > 0 && !answered),
+      fact(count(met), story.checks.some(check => check.checker === "commands") ? "test commands ran during a fault" : `operations ran during a fault${met ? `; ${percent(answered / met)} got a response` : ""}`, effective > 0 && !answered),
       run.leaderChanges !== null && fact(count(run.leaderChanges), run.leaderChanges === 1 ? "leader change" : "leader changes"),
       fact(run.recoveryNanos === null ? "not observed" : lasting(run.recoveryNanos / 1e3), "recovery time after all faults were healed", run.recoveryNanos === null && run.faults.length > 0),
       rate && fact(`${count(rate.reached)}/s`, rate.reached < rate.planned * .9 ? `request rate instead of ${count(rate.planned)}/s: clients were waiting for responses` : "request rate, as configured"),
