@@ -247,7 +247,7 @@
               <skip>${skipTests}</skip>
               <executable>${java.home}/bin/java</executable>
               <environmentVariables>
-                <FAULTLINE_NODE_FLAGS>-XX:AOTCacheOutput=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
+                <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions -XX:AOTCacheOutput=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
               </environmentVariables>
               <workingDirectory>${project.build.directory}</workingDirectory>
               <outputFile>${project.build.directory}/first-run.log</outputFile>
@@ -261,7 +261,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <environmentVariables>
-            <FAULTLINE_NODE_FLAGS>--class-path=${project.build.directory}/dist/lib/* -XX:AOTCache=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
+            <FAULTLINE_NODE_FLAGS>-XX:+IgnoreUnrecognizedVMOptions --class-path=${project.build.directory}/dist/lib/* -XX:AOTCache=${project.build.directory}/node.aot</FAULTLINE_NODE_FLAGS>
           </environmentVariables>
           <!-- Clusters that tests start spend half of their time waiting: four classes keep two processors at work. -->
           <forkCount>4</forkCount>

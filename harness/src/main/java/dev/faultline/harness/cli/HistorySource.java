@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import com.google.common.io.ByteStreams;
 import dev.faultline.checkers.history.HistoryFolder;
 import java.io.IOException;
 import java.io.InputStream;
@@ -55,7 +56,7 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
       copy.toFile().deleteOnExit();
       try (OutputStream out =
           Files.newOutputStream(copy)) { // Keeps the file's owner-only permissions.
-        long unused = content.transferTo(out);
+        ByteStreams.copy(content, out); // On Java 21, transferTo seeks, which fails for a pipe.
       } catch (IOException e) {
         Files.deleteIfExists(copy);
         throw e;

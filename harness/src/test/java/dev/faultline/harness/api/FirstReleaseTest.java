@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledForJreRange;
+import org.junit.jupiter.api.condition.JRE;
 
 /**
  * Runs a program that was compiled against the first release, as it is. Its source stands beside it
@@ -15,6 +17,7 @@ import org.junit.jupiter.api.Test;
  */
 class FirstReleaseTest {
 
+  @EnabledForJreRange(min = JRE.JAVA_25, disabledReason = "the program was compiled for Java 25")
   @Test
   void aProgramWrittenAgainstItRunsUnchanged() throws Exception {
     URL jar = Objects.requireNonNull(getClass().getResource("/api/first-release/program.jar"));

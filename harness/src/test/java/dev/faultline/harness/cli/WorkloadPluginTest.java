@@ -165,7 +165,7 @@ class WorkloadPluginTest {
             "Tickets",
             source.replace(
                 "return List.of(\n        new Work",
-                "var _ = Seating.seats();\n return List.of(\n new Work"));
+                "var unused = Seating.seats();\n return List.of(\n new Work"));
     Ran ran = tickets(jar.toString());
     assertThat(ran.status()).isEqualTo(254);
     assertThat(ran.err())
