@@ -93,7 +93,7 @@ class ArchitectureTest {
       ArchRuleDefinition.noClasses()
           .that()
           .resideInAnyPackage(
-              harness("interpreter", "nemesis", "hunt", "compare", "shrink", "story"))
+              harness("interpreter", "nemesis", "hunt", "compare", "shrink", "story", "vary"))
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage(harness("docker", "ssh", "process", "existing", "proxy", "disk"));

@@ -5,16 +5,16 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.FailureRates;
 import dev.faultline.harness.confirm.NearbyRuns;
-import dev.faultline.harness.confirm.Tally;
 import dev.faultline.harness.run.ProgramChecksums;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
-import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.shrink.StoredFinding;
+import dev.faultline.harness.vary.Tally;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.JsonFiles;
@@ -22,7 +22,6 @@ import dev.faultline.results.RunDirectory;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -31,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -146,14 +146,14 @@ final class ConfirmCommand extends FaultlineCommand {
     StoredFinding finding =
         StoredFinding.read(run.toString().equals(RunDirectory.LATEST) ? out.resolve(run) : run);
     RunDirectory original = finding.report().directory();
-    GivenOptions recorded = GivenOptions.read(original.scenarioYaml()).with(FaultSettings.PLAN, "");
+    GivenOptions recorded = finding.candidate().options();
     GivenOptions after = recorded.overlaidWith(GivenOptions.ofOptions(changes()));
     if (finding.isSimulated()
         && (PatchedJvmCommand.isNeededFor(finding.scenario())
             || PatchedJvmCommand.isNeededFor(Scenario.resolve(after)))) {
       return PatchedJvmCommand.run(spec);
     }
-    NearbyRuns nearby = new NearbyRuns(finding.scenario(), RunSetup.readPlan(original.planJson()));
+    NearbyRuns nearby = new NearbyRuns(finding.scenario(), finding.candidate().plan());
     RunOutput output = new RunOutput(err());
     Optional<GivenOptions> before = oldBuild(recorded, nearby, original, output);
     output.line("confirming a fix for: " + finding.report().summary().reason());
@@ -162,11 +162,24 @@ final class ConfirmCommand extends FaultlineCommand {
     end.completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
     FindingKind kind = FindingKind.allIn(finding.report().results()).getFirst();
     Confirmation confirmation = new Confirmation(kind, nearby, Optional.of(out), end);
+    confirmation.addOriginal(finding.outcome());
     try (GracefulExit unused = new GracefulExit(() -> end.complete(true))) {
       FailureRates rates =
           confirmation.compare(before, after, runs, soFar -> showProgress(soFar, output));
-      Optional<RunDirectory> failure = confirmation.failure().map(RunReport::directory);
-      restoreLatest(failure.orElse(original));
+      confirmation
+          .movedFailpoints()
+          .forEach((id, sites) ->
+              output.note(
+                  "the call site of failpoint %s has moved in the new build, to %s"
+                      .formatted(
+                          id,
+                          sites.stream()
+                              .map(SitePattern::toString)
+                              .collect(Collectors.joining(" and ")))));
+      Optional<RunDirectory> failure = confirmation.storeFailure(rates).map(RunReport::directory);
+      if (failure.isEmpty()) {
+        finding.restoreLatest(out);
+      }
       print(json ? json(rates, kind, failure) : screen(rates, failure, original, output));
       return rates.exitCode().status();
     }
@@ -216,14 +229,6 @@ final class ConfirmCommand extends FaultlineCommand {
     }
   }
 
-  /** Runs on real clusters move {@code latest}, and most of them are deleted afterwards. */
-  private void restoreLatest(RunDirectory directory) throws IOException {
-    if (Files.isDirectory(out)
-        && Files.isSameFile(out, directory.path().toAbsolutePath().resolveSibling(""))) {
-      directory.makeLatest();
-    }
-  }
-
   private static String json(FailureRates rates, FindingKind kind, Optional<RunDirectory> failure) {
     return JsonFiles.text(
         new Document(
@@ -236,16 +241,20 @@ final class ConfirmCommand extends FaultlineCommand {
             failure.map(directory -> ShellCommand.portable(directory.path())).orElse(null)));
   }
 
+  private static void listViolations(Tally build, ResultScreen screen) {
+    build
+        .violations()
+        .forEach((kind, count) -> screen.text("", count + " × " + FindingKind.parse(kind).title()));
+  }
+
   private static String screen(
       FailureRates rates, Optional<RunDirectory> failure, RunDirectory original, RunOutput output) {
     ResultScreen screen =
         new ResultScreen(output.style(), rates.exitCode().word(), rates.conclusion());
     screen.text("old build", rates.before().map(Tally::describe).orElse("not available"));
+    rates.before().ifPresent(old -> listViolations(old, screen));
     screen.text("new build", rates.after().describe());
-    rates
-        .after()
-        .violations()
-        .forEach((kind, count) -> screen.text("", count + " × " + FindingKind.parse(kind).title()));
+    listViolations(rates.after(), screen);
     return screen.endWith(
         failure.isPresent() ? "report" : "original",
         ShellCommand.portable(failure.orElse(original).reportHtml()));

@@ -135,9 +135,11 @@ final class ShrinkCommand extends FaultlineCommand {
             "the violation did not recur in %s; %s"
                 .formatted(
                     NumberText.count(shrinker.runs(), "attempt"),
-                    simulated
-                        ? "a simulated run reproduces only with the same versions of Faultline and the system"
-                        : "raise --tries and --time-limit");
+                    limit.isOver()
+                        ? "the search was cut short, so raise --time-limit"
+                        : simulated
+                            ? "a simulated run reproduces only with the same versions of Faultline and the system"
+                            : "raise --tries and --time-limit");
         String verdict = ExitCode.UNKNOWN.word();
         print(
             json

@@ -1,25 +1,26 @@
 package dev.faultline.harness.confirm;
 
-import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.FileTree;
-import dev.faultline.harness.run.Run;
-import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
-import dev.faultline.harness.run.RunSeries;
-import dev.faultline.harness.run.RunSetup;
-import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.GivenOptions;
-import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.Simulator;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.Experiment;
+import dev.faultline.harness.vary.ExperimentRunner;
+import dev.faultline.harness.vary.RunOutcome;
+import dev.faultline.harness.vary.Variation;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.FindingKind;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
  * Runs variations of a failing run on two builds, and counts how often each fails. The builds take
@@ -32,25 +33,30 @@ public final class Confirmation {
 
   private final FindingKind finding;
   private final NearbyRuns nearby;
-  private final Optional<Path> out;
-  private final CompletableFuture<?> end;
-  private final RunSeries series = new RunSeries();
-  private @Nullable RunReport failure;
+  private final ExperimentRunner runner;
+  private final Evidence evidence;
+
+  /** The first run of the new build with each kind of violation. */
+  private final List<RunOutcome> examples = new ArrayList<>();
 
   /**
    * Creates a confirmation.
    *
-   * @param out the directory in which the first failing run of the new build is stored; may be
-   *     empty only if the runs are simulated
+   * @param out the directory in which a failing run of the new build is stored; may be empty only
+   *     if the runs are simulated
    * @param end abandons the run in progress, and ends the confirmation, when it completes
    */
   public Confirmation(
       FindingKind finding, NearbyRuns nearby, Optional<Path> out, CompletableFuture<?> end) {
     this.finding = finding;
     this.nearby = nearby;
-    this.out = out;
-    this.end = end;
-    var unused = end.thenRun(series::interrupt);
+    this.runner = new ExperimentRunner(out, end);
+    this.evidence = new Evidence(finding, nearby.plan());
+  }
+
+  /** Adds the original failure, whose faults must take effect. It does not count as a run. */
+  public void addOriginal(RunOutcome original) {
+    evidence.addTrigger(original);
   }
 
   /**
@@ -67,89 +73,118 @@ public final class Confirmation {
       int maxRuns,
       Consumer<FailureRates> progress)
       throws IOException, EnvironmentException {
-    FailureRates rates = new FailureRates(before.map(unused -> Tally.EMPTY), Tally.EMPTY);
-    while (!end.isDone()) {
-      Tally old = rates.before().orElse(Tally.EMPTY);
-      Tally changed = rates.after();
-      boolean isRefuted = changed.failed() > 0;
-      int limit = isRefuted ? Math.min(maxRuns, RUNS_IF_REFUTED) : maxRuns;
-      boolean runsOld = rates.needsOldRuns() && old.runs() < limit;
-      boolean runsNew = changed.passed() < rates.requiredPasses() && changed.runs() < limit;
-      if (runsOld && (!runsNew || old.runs() < changed.runs())) {
-        rates = new FailureRates(Optional.of(run(before.orElseThrow(), old, false)), changed);
-      } else if (runsNew) {
-        rates = new FailureRates(rates.before(), run(after, changed, true));
-      } else {
-        break;
-      }
-      progress.accept(rates);
-    }
-    return rates;
-  }
-
-  /** Returns the stored run in which the new build failed; empty if there is none. */
-  public Optional<RunReport> failure() {
-    return Optional.ofNullable(failure);
-  }
-
-  /** Executes the next variation on {@code build}, and adds it to {@code tally} if it finished. */
-  private Tally run(GivenOptions build, Tally tally, boolean isNew)
-      throws IOException, EnvironmentException {
-    Scenario scenario =
-        Scenario.resolve(build.overlaidWith(GivenOptions.ofOptions(nearby.options(tally.runs()))));
-    try (RunSetup setup = RunSetup.of(scenario, out.orElse(Path.of("")), List.of())) {
-      if (setup.request().simulator().isEmpty()) {
-        RunReport report = series.execute(new Run(setup.request(), RunListener.SILENT));
-        Tally counted = tally.plus(finding, report.verdict(), report.results());
-        if (isNew && isBetterExample(tally, counted)) {
-          keep(report);
-        } else {
-          delete(report);
-        }
-        return end.isDone() && !(report.verdict() instanceof Verdict.Invalid) ? tally : counted;
-      }
-      Optional<SimulatedRun> run = SimulatedRun.of(setup.request(), end);
-      Tally counted =
-          run.map(done -> tally.plus(finding, done.verdict(), done.results())).orElse(tally);
-      if (isNew && out.isPresent() && isBetterExample(tally, counted)) {
-        store(scenario);
-      }
-      return counted;
-    } catch (EnvironmentException e) {
-      // A build that never starts is a set-up error. One that rarely fails to is inconclusive.
-      if (end.isDone()) {
-        return tally;
-      }
-      if (tally.runs() == 0 || e instanceof Simulator.HangException) {
-        throw e;
-      }
-      return tally.plus(finding, Verdict.unknown(e.what()), List.of());
-    }
+    Turns turns =
+        new Turns(
+            before.map(options -> new Build(options, false)),
+            new Build(after, true),
+            maxRuns,
+            progress);
+    runner.run(turns);
+    return turns.rates;
   }
 
   /**
-   * Returns whether the last run is the first with the finding, or the first with any violation.
+   * Returns the new build's sites for each failpoint whose site has moved, by the id of its step.
    */
-  private static boolean isBetterExample(Tally without, Tally with) {
-    return without.failed() == 0
-        && (with.failed() > 0 || (without.violations().isEmpty() && !with.violations().isEmpty()));
+  public Map<String, List<SitePattern>> movedFailpoints() {
+    return evidence.movedFailpoints();
   }
 
-  /** Repeats a simulated run in order to store it. It needs a new driver to be the same run. */
-  private void store(Scenario scenario) throws IOException, EnvironmentException {
-    try (RunSetup setup = RunSetup.of(scenario, out.orElseThrow(), List.of())) {
-      keep(new Run(setup.request(), RunListener.SILENT).execute());
+  /**
+   * Stores a run of the new build with the finding, or else with a violation that the old build did
+   * not show. Returns empty if there is none. Called once, with the result of {@link #compare}.
+   */
+  public Optional<RunReport> storeFailure(FailureRates rates)
+      throws IOException, EnvironmentException {
+    FindingKind kind = rates.after().failed() > 0 ? finding : rates.newViolation().orElse(finding);
+    Optional<RunReport> failure = Optional.empty();
+    for (RunOutcome example : examples) {
+      if (failure.isEmpty() && kind.isIn(example.results())) {
+        failure = Optional.of(runner.store(example).report());
+      } else {
+        example.discard();
+      }
+    }
+    return failure;
+  }
+
+  private final class Build implements Variation {
+    private final GivenOptions options;
+    private final boolean isNew;
+    private int started;
+
+    Build(GivenOptions options, boolean isNew) {
+      this.options = options;
+      this.isNew = isNew;
+    }
+
+    @Override
+    public Candidate nextRun() {
+      int number = started++;
+      Candidate candidate = nearby.candidate(options, number);
+      return isNew
+          ? evidence.aim(candidate, nearby.scenario().seed().fork("sites " + number).random())
+          : candidate;
     }
   }
 
-  private void keep(RunReport report) throws IOException {
-    if (failure != null) {
-      delete(failure);
-    }
-    failure = report;
-  }
+  /** Alternates between the new build and its control, the old build. */
+  private final class Turns implements Experiment<Build> {
+    private final Optional<Build> old;
+    private final Build changed;
+    private final int maxRuns;
+    private final Consumer<FailureRates> progress;
+    private FailureRates rates;
 
-  private static void delete(RunReport report) throws IOException {
-    FileTree.delete(report.directory().path());
+    Turns(Optional<Build> old, Build changed, int maxRuns, Consumer<FailureRates> progress) {
+      this.old = old;
+      this.changed = changed;
+      this.maxRuns = maxRuns;
+      this.progress = progress;
+      this.rates = evidence.rates(old.isPresent());
+    }
+
+    @Override
+    public Optional<Build> next() {
+      int limit = rates.isRefuted() ? Math.min(maxRuns, RUNS_IF_REFUTED) : maxRuns;
+      // Only further runs of both builds can tell whether another violation is new.
+      boolean isDisputed = old.isPresent() && rates.newViolation().isPresent();
+      return Stream.concat(
+              Stream.of(changed).filter(unused -> isDisputed || rates.needsNewRuns()),
+              old.stream().filter(unused -> isDisputed || rates.needsOldRuns()))
+          .filter(build -> build.started < limit)
+          .min(Comparator.comparingInt(build -> build.started));
+    }
+
+    @Override
+    public boolean keeps(Build build, RunOutcome outcome) {
+      return build.isNew
+          && FindingKind.allIn(outcome.results()).stream()
+              .anyMatch(kind -> !rates.after().violations().containsKey(kind.toString()));
+    }
+
+    @Override
+    public void record(Build build, RunOutcome outcome) {
+      if (keeps(build, outcome)) {
+        examples.add(outcome);
+      }
+      evidence.add(outcome, build.isNew);
+      recount();
+    }
+
+    /** A build that never starts is a set-up error. One that rarely fails to is inconclusive. */
+    @Override
+    public void recordError(Build build, EnvironmentException error) throws EnvironmentException {
+      if (build.started == 1 || error instanceof Simulator.HangException) {
+        throw error;
+      }
+      evidence.addInconclusive(error.what(), build.isNew);
+      recount();
+    }
+
+    private void recount() {
+      rates = evidence.rates(old.isPresent());
+      progress.accept(rates);
+    }
   }
 }

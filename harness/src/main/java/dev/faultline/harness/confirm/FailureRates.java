@@ -1,10 +1,15 @@
 package dev.faultline.harness.confirm;
 
+import dev.faultline.harness.vary.Tally;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.explain.FailureRate;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Decides from the runs of two builds whether the new one fixes a finding.
@@ -16,14 +21,24 @@ import java.util.Optional;
  *
  * @param before the runs of the build that had the finding; empty if that build is not available
  * @param after the runs of the changed build
+ * @param passesBySite the passes of the changed build at each site to which a necessary failpoint
+ *     has moved
+ * @param inconclusiveReason the reason of the changed build's last inconclusive run
  */
-public record FailureRates(Optional<Tally> before, Tally after) {
+public record FailureRates(
+    Optional<Tally> before,
+    Tally after,
+    Map<SitePattern, Integer> passesBySite,
+    Optional<String> inconclusiveReason) {
 
   static final int MIN_OLD_RUNS = 20;
   static final int MIN_OLD_FAILURES = 5;
   private static final int MIN_PASSES = 60;
   private static final int RULE_OF_THREE = 3;
   private static final int IMPROVEMENT = 10;
+
+  /** Stricter than usual, because the test is repeated after each run, and for each kind. */
+  private static final double REGRESSION_SIGNIFICANCE = 0.01;
 
   /** Returns whether the old build needs more runs before its failure rate can be estimated. */
   boolean needsOldRuns() {
@@ -41,17 +56,40 @@ public record FailureRates(Optional<Tally> before, Tally after) {
         .orElse(MIN_PASSES);
   }
 
+  /**
+   * Returns whether the new build lacks passes, and further runs can be expected to supply them.
+   */
+  boolean needsNewRuns() {
+    return (after.passed() < requiredPasses() || untestedSite().isPresent()) && !neverPasses();
+  }
+
+  private boolean neverPasses() {
+    return after.passed() == 0 && after.runs() >= requiredPasses();
+  }
+
+  /** Returns a site with too few passes to exclude that it fails as often as the old build. */
+  private Optional<SitePattern> untestedSite() {
+    return passesBySite.entrySet().stream()
+        .filter(site -> site.getValue() * IMPROVEMENT < requiredPasses())
+        .map(Map.Entry::getKey)
+        .findFirst();
+  }
+
+  /** Returns whether the new build has the finding, or is shown to have introduced a violation. */
+  boolean isRefuted() {
+    FailureRate never = FailureRate.of(0, before.orElse(Tally.EMPTY).runs());
+    return after.failed() > 0
+        || newViolations()
+            .map(kind -> FailureRate.of(kind.getValue(), after.runs()))
+            .anyMatch(rate -> rate.pValueOfExceeding(never) <= REGRESSION_SIGNIFICANCE);
+  }
+
   /** Returns VALID if the fix is confirmed, INVALID if it is refuted, and otherwise UNKNOWN. */
   public ExitCode exitCode() {
-    if (after.failed() > 0 || newViolation().isPresent()) {
+    if (isRefuted()) {
       return ExitCode.INVALID;
     }
-    return before.isEmpty()
-            || needsOldRuns()
-            || after.passed() < requiredPasses()
-            || mayHideFailures()
-        ? ExitCode.UNKNOWN
-        : ExitCode.VALID;
+    return weakness().isPresent() ? ExitCode.UNKNOWN : ExitCode.VALID;
   }
 
   /**
@@ -62,15 +100,57 @@ public record FailureRates(Optional<Tally> before, Tally after) {
     Tally old = before.orElse(Tally.EMPTY);
     FailureRate earlier = FailureRate.of(old.others(), old.runs());
     FailureRate now = FailureRate.of(after.others(), after.runs());
-    return now.share() - earlier.share() >= FailureRate.of(old.failed(), old.runs()).share() / 2
+    return now.share() - earlier.share() >= old.rate().share() / 2
         && now.pValueOfExceeding(earlier) <= FailureRate.SIGNIFICANCE;
   }
 
-  /** Returns a kind of violation that only the new build had. */
-  private Optional<String> newViolation() {
-    return after.violations().keySet().stream()
-        .filter(kind -> !before.orElse(Tally.EMPTY).violations().containsKey(kind))
-        .findFirst();
+  /** Returns the most frequent kind of violation that only the new build showed. */
+  Optional<FindingKind> newViolation() {
+    return newViolations()
+        .max(Map.Entry.comparingByValue())
+        .map(kind -> FindingKind.parse(kind.getKey()));
+  }
+
+  private Stream<Map.Entry<String, Integer>> newViolations() {
+    List<FindingKind> old =
+        before.orElse(Tally.EMPTY).violations().keySet().stream().map(FindingKind::parse).toList();
+    return after.violations().entrySet().stream()
+        .filter(kind -> old.stream().noneMatch(FindingKind.parse(kind.getKey())::resembles));
+  }
+
+  /** Returns why a fix that is not refuted is not confirmed either; empty if it is confirmed. */
+  private Optional<String> weakness() {
+    String example =
+        inconclusiveReason.map(reason -> "; in the last inconclusive run, " + reason).orElse("");
+    if (before.isEmpty()) {
+      return Optional.of(
+          "the finding did not recur, but the old build's failure rate is unknown; pass it with --old-program");
+    }
+    if (newViolation().isPresent()) {
+      return Optional.of(
+          "the new build had another violation (%s), too rarely to tell whether the old build has it too; raise --time-limit and --runs"
+              .formatted(newViolation().get().title()));
+    }
+    if (neverPasses() || mayHideFailures()) {
+      return Optional.of(
+          "the finding did not recur, but %d of the new build's %d runs were inconclusive or had a violation that both builds have, which may hide it%s"
+              .formatted(after.others(), after.runs(), example));
+    }
+    if (needsOldRuns()) {
+      return Optional.of(
+          "the old build must run %d times and fail %d times; shrink the run first, or raise --time-limit and --runs"
+              .formatted(MIN_OLD_RUNS, MIN_OLD_FAILURES));
+    }
+    if (after.passed() < requiredPasses()) {
+      return Optional.of(
+          "the new build passed %d runs, and the old build's failure rate requires %d; raise --time-limit and --runs%s"
+              .formatted(after.passed(), requiredPasses(), example));
+    }
+    return untestedSite()
+        .map(site ->
+            "a failpoint has moved to "
+                + site
+                + ", where it acted too rarely; raise --time-limit and --runs");
   }
 
   /** Returns the conclusion and its reason, in one sentence. */
@@ -78,24 +158,12 @@ public record FailureRates(Optional<Tally> before, Tally after) {
     if (after.failed() > 0) {
       return "Not fixed: the new build still fails";
     }
-    if (newViolation().isPresent()) {
+    if (isRefuted()) {
       return "The finding did not recur, but the new build has another violation: "
-          + FindingKind.parse(newViolation().get()).title();
+          + newViolation().orElseThrow().title();
     }
-    if (before.isEmpty()) {
-      return "Weak evidence: the new build did not fail, but the old build's failure rate is unknown; pass it with --old-program";
-    }
-    if (needsOldRuns()) {
-      return "Weak evidence: the old build must run %d times and fail %d times; shrink the run first, or raise --time-limit and --runs"
-          .formatted(MIN_OLD_RUNS, MIN_OLD_FAILURES);
-    }
-    if (after.passed() < requiredPasses()) {
-      return "Weak evidence: the new build passed %d runs, and the old build's failure rate requires %d; raise --time-limit and --runs"
-          .formatted(after.passed(), requiredPasses());
-    }
-    if (mayHideFailures()) {
-      return "Weak evidence: the finding did not recur, but %d of the new build's %d runs were inconclusive or had another violation, which may hide it"
-          .formatted(after.others(), after.runs());
+    if (weakness().isPresent()) {
+      return "Weak evidence: " + weakness().get();
     }
     return String.format(
         Locale.ROOT,
@@ -112,7 +180,9 @@ public record FailureRates(Optional<Tally> before, Tally after) {
     String conclusion =
         after.failed() > 0
             ? "not a regression"
-            : hunted.failed() >= MIN_OLD_FAILURES && after.passed() >= hunted.runs()
+            : hunted.failed() >= MIN_OLD_FAILURES
+                    && hunted.rate().pValueOfExceeding(FailureRate.of(0, after.passed()))
+                        <= FailureRate.SIGNIFICANCE
                 ? "probably a regression"
                 : "too few failures to tell whether this is a regression";
     return "%s: in variations of this run, %s with %s, and %s with the hunted version"

@@ -3,10 +3,12 @@ package dev.faultline.harness.confirm;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.Branch;
+import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.PlanJson;
@@ -39,19 +41,31 @@ public record NearbyRuns(Scenario scenario, FaultPlan plan) {
    * the seed, and with it the client operations and the rates of background faults.
    */
   public SequencedMap<ScenarioKey<?>, String> options(int number) {
-    Seed fresh = scenario.seed().fork("nearby run " + number);
+    Seed fresh = seed(number);
     boolean keepsSeed = number % 2 == 0;
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
     options.put(Scenario.SEED, (keepsSeed ? scenario.seed() : fresh).toString());
     if (scenario.cluster().kind() == ClusterKind.SIMULATED) {
       options.put(SimulatorFaultOptions.BRANCH, new Branch(Duration.ZERO, fresh).toString());
     }
-    Duration maxShift = SHIFTS.get(number % SHIFTS.size());
-    RandomGenerator random = fresh.fork("shifts").random();
-    List<FaultStep> steps =
-        plan.steps().stream().map(step -> shift(step, maxShift, random)).toList();
-    options.put(FaultSettings.PLAN, new PlanJson().writeInLine(new FaultPlan(steps)));
+    options.put(FaultSettings.PLAN, new PlanJson().writeInLine(shiftedPlan(number)));
     return options;
+  }
+
+  /** Returns the variation {@code number} for the build that has the options {@code build}. */
+  Candidate candidate(GivenOptions build, int number) {
+    return new Candidate(
+        build.overlaidWith(GivenOptions.ofOptions(options(number))), shiftedPlan(number));
+  }
+
+  private Seed seed(int number) {
+    return scenario.seed().fork("nearby run " + number);
+  }
+
+  private FaultPlan shiftedPlan(int number) {
+    Duration maxShift = SHIFTS.get(number % SHIFTS.size());
+    RandomGenerator random = seed(number).fork("shifts").random();
+    return new FaultPlan(plan.steps().stream().map(step -> shift(step, maxShift, random)).toList());
   }
 
   /**

@@ -4,7 +4,6 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
-import dev.faultline.harness.shrink.PlannedRun;
 import dev.faultline.harness.simulation.InjectedFault;
 import dev.faultline.harness.simulation.TraceEvent;
 import dev.faultline.harness.simulation.Tracer;
@@ -69,8 +68,7 @@ final class CallRecorder implements Tracer {
                 .map(each ->
                     new CallWindow(each.node, offset + each.fromNanos, offset + each.toNanos))
                 .toList());
-    try (PlannedRun planned = PlannedRun.of(replay.candidate());
-        RunSetup setup = planned.prepare(Path.of(""))) {
+    try (RunSetup setup = replay.candidate().prepare(Path.of(""))) {
       var unused =
           SimulatedRun.of(
               setup.request().with(recorder), CompletableFuture.anyOf(end, recorder.done));

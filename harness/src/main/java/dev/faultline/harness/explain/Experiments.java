@@ -1,19 +1,14 @@
 package dev.faultline.harness.explain;
 
 import dev.faultline.checkers.Verdict;
-import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.FileTree;
-import dev.faultline.harness.run.RunSetup;
-import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.shrink.FindingMatcher;
-import dev.faultline.harness.shrink.PlannedRun;
 import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.vary.Experiment;
+import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.results.explain.Explanation.BranchPoint;
 import dev.faultline.results.explain.Explanation.Cause;
 import dev.faultline.results.explain.FailureRate;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -23,13 +18,12 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
- * Runs variations of a replay, to find out which faults its violation needs and when the violation
- * became inevitable.
+ * Chooses variations of a replay, to find out which faults its violation needs and when the
+ * violation became inevitable.
  *
  * <p>Removing a fault changes the timing of everything after it, so one passing run proves little.
  * Each {@link Suspect} is therefore compared with a control: runs that keep the fault, but make
@@ -39,7 +33,7 @@ import java.util.stream.Stream;
  * <p>The next run always goes to the variation that has had the fewest, so the results are balanced
  * whenever the time limit ends the experiments.
  */
-final class Experiments {
+final class Experiments implements Experiment<Branches> {
 
   private static final int MAX_BISECTIONS = 4;
 
@@ -58,10 +52,11 @@ final class Experiments {
   private final Replay replay;
   private final FindingMatcher matcher;
   private final LogAnalysis logs;
+  private final IntConsumer progress;
   private final List<Suspect> suspects;
 
   /** The variations that keep all faults, by the simulator's time at which they branch. */
-  private final NavigableMap<Long, Variation> branches = new TreeMap<>();
+  private final NavigableMap<Long, Branches> branches = new TreeMap<>();
 
   /** The times of the branches that are not only controls. */
   private final SortedSet<Long> curve = new TreeSet<>();
@@ -69,10 +64,12 @@ final class Experiments {
   private int bisections;
   private int runs;
 
-  Experiments(Replay replay, FindingMatcher matcher, LogAnalysis logs) {
+  /** Creates the experiments. {@code progress} receives the number of runs after each. */
+  Experiments(Replay replay, FindingMatcher matcher, LogAnalysis logs, IntConsumer progress) {
     this.replay = replay;
     this.matcher = matcher;
     this.logs = logs;
+    this.progress = progress;
     this.suspects = Suspect.allIn(replay);
     suspects.forEach(suspect -> addBranch(suspect.without().branchNanos()));
     Violation violation = replay.violation();
@@ -86,7 +83,7 @@ final class Experiments {
   }
 
   private void addBranch(long nanos) {
-    branches.computeIfAbsent(nanos, unused -> Variation.branch(replay.candidate(), nanos));
+    branches.computeIfAbsent(nanos, unused -> Branches.at(replay.candidate(), nanos));
   }
 
   private void addToCurve(long nanos) {
@@ -94,35 +91,18 @@ final class Experiments {
     curve.add(nanos);
   }
 
-  /**
-   * Runs variations until all have had enough runs, or {@code end} completes.
-   *
-   * @param progress receives the number of runs after each
-   * @return whether all variations have had enough runs
-   */
-  boolean run(CompletableFuture<?> end, IntConsumer progress)
-      throws IOException, EnvironmentException {
-    for (Optional<Variation> next = next(); next.isPresent(); next = next()) {
-      if (end.isDone() || !runOnce(next.get(), end)) {
-        return false;
-      }
-      progress.accept(++runs);
-      bisect();
-    }
-    return true;
-  }
-
   int runs() {
     return runs;
   }
 
-  private Optional<Variation> next() {
+  @Override
+  public Optional<Branches> next() {
     return Stream.concat(suspects.stream().map(Suspect::without), branches.values().stream())
-        .filter(Variation::needsRuns)
+        .filter(Branches::needsRuns)
         .min(Comparator.comparingInt(this::effort));
   }
 
-  private int effort(Variation variation) {
+  private int effort(Branches variation) {
     int done = variation.rate().runs();
     boolean isRefuted =
         variation.removesFault()
@@ -135,27 +115,15 @@ final class Experiments {
     return isRefuted ? REFUTED_WEIGHT * (done + 1) : done;
   }
 
-  /** Returns false if the run was abandoned. */
-  private boolean runOnce(Variation variation, CompletableFuture<?> end)
-      throws IOException, EnvironmentException {
-    Path directory = Files.createTempDirectory("faultline-logs");
-    try (PlannedRun planned = PlannedRun.of(variation.nextRun());
-        RunSetup setup = planned.prepare(Path.of(""))) {
-      Optional<SimulatedRun> run =
-          SimulatedRun.of(setup.request().with(variation.watch()), directory, end);
-      if (run.isEmpty()) {
-        return false;
-      }
-      boolean hasFailed = matcher.hasSymptom(run.get().results());
-      boolean isInvalid = run.get().verdict() instanceof Verdict.Invalid;
-      variation.count(hasFailed, isInvalid);
-      if (hasFailed || !isInvalid) {
-        logs.addRun(directory, hasFailed, variation.removesFault());
-      }
-      return true;
-    } finally {
-      FileTree.delete(directory);
+  @Override
+  public void record(Branches variation, RunOutcome outcome) throws IOException {
+    boolean hasFailed = matcher.hasSymptom(outcome.results());
+    variation.count(hasFailed, outcome);
+    if (hasFailed || !(outcome.verdict() instanceof Verdict.Invalid)) {
+      logs.addRun(outcome.logs().orElseThrow(), hasFailed, variation.removesFault());
     }
+    progress.accept(++runs);
+    bisect();
   }
 
   /** Adds a branch in the middle of the steepest rise, once the previous one has had some runs. */

@@ -17,6 +17,7 @@ import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.sites.SourceLines;
 import dev.faultline.harness.story.NodeStory;
 import dev.faultline.harness.story.Story;
+import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.OperationText;
 import dev.faultline.results.RunDirectory;
@@ -264,12 +265,17 @@ public final class Explainer {
       throws IOException {
     progress.accept("removing faults one at a time, and branching from several times");
     lastProgressNanos = System.nanoTime();
-    Experiments experiments = new Experiments(replay.withoutLateFaults(), matcher, logs);
+    Experiments experiments =
+        new Experiments(
+            replay.withoutLateFaults(),
+            matcher,
+            logs,
+            runs -> report("  " + NumberText.count(runs, "run")));
     if (experiments.hasNoSuspects()) {
       notes.add("No fault precedes the violation, so none is necessary.");
     }
     try {
-      if (!experiments.run(end, runs -> report("  " + NumberText.count(runs, "run")))) {
+      if (!new ExperimentRunner(Optional.empty(), end).run(experiments)) {
         notes.add(
             "The experiments were cut short after %s. For narrower intervals, raise --time-limit."
                 .formatted(NumberText.count(experiments.runs(), "run")));

@@ -10,11 +10,10 @@ import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.NemesisEvents;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
-import dev.faultline.harness.shrink.Candidate;
-import dev.faultline.harness.shrink.PlannedRun;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.Simulator;
 import dev.faultline.harness.story.NodeStory;
+import dev.faultline.harness.vary.Candidate;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -54,8 +53,7 @@ record Replay(
   static Optional<Replay> of(
       Candidate candidate, Violation violation, Path logs, CompletableFuture<?> end)
       throws IOException, EnvironmentException {
-    try (PlannedRun planned = PlannedRun.of(candidate);
-        RunSetup setup = planned.prepare(Path.of(""))) {
+    try (RunSetup setup = candidate.prepare(Path.of(""))) {
       Simulator simulator = setup.request().simulator().orElseThrow();
       long offsetNanos =
           NemesisEvents.clockIn(violation.history())

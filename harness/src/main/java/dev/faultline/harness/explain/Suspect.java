@@ -3,7 +3,6 @@ package dev.faultline.harness.explain;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.harness.shrink.Candidate;
 import dev.faultline.harness.shrink.FindingMatcher;
 import dev.faultline.harness.shrink.Violation;
 import dev.faultline.harness.simulation.InjectedFault;
@@ -12,6 +11,7 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.simulation.Tracer;
 import dev.faultline.harness.system.NodeEvent;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.FaultDescription;
 import dev.faultline.results.text.NumberText;
@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  *
  * @param without the variation that lacks only this fault
  */
-record Suspect(String description, Variation without) {
+record Suspect(String description, Branches without) {
 
   /** The most planned faults, and the most random faults of one kind, that are tested singly. */
   private static final int MAX_PLANNED = 8;
@@ -79,7 +79,7 @@ record Suspect(String description, Variation without) {
                         ScreenText.plain(FaultDescription.what(fault)),
                         NumberText.seconds(fault.startNanos()),
                         fault.id()),
-                Variation.without(
+                Branches.without(
                     replay.candidate().withoutStepsInSameSetup(List.of(fault.id())),
                     NodeWatch.NONE,
                     replay.offsetNanos() + violation.history().timeNanos(fault.startEvent()))))
@@ -100,7 +100,7 @@ record Suspect(String description, Variation without) {
       suspects.add(
           new Suspect(
               "all %s %s".formatted(NumberText.count(all.size()), plural(kind)),
-              Variation.without(
+              Branches.without(
                   replay.candidate(),
                   new Suppressor(fault -> fault.kind() == kind),
                   replay.mainPhaseNanos())));
@@ -114,7 +114,7 @@ record Suspect(String description, Variation without) {
                 new Suspect(
                     describe(fault, fault.nanos() - replay.offsetNanos()),
                     // The branch follows the fault, so that the fault is the same in every run.
-                    Variation.without(
+                    Branches.without(
                         replay.candidate(), new Suppressor(fault::equals), fault.nanos() + 1))));
     return suspects;
   }
@@ -159,7 +159,7 @@ record Suspect(String description, Variation without) {
         .map(fault ->
             new Suspect(
                 "the background fault '" + fault.word() + "'",
-                Variation.without(
+                Branches.without(
                     without(replay.candidate(), fault), NodeWatch.NONE, replay.mainPhaseNanos())))
         .toList();
   }

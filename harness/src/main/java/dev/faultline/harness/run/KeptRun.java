@@ -92,6 +92,11 @@ public final class KeptRun {
     }
   }
 
+  /** Returns the run's report; empty if the run was not stored. */
+  public Optional<RunReport> report() {
+    return Optional.ofNullable(report);
+  }
+
   private void write(History history) throws IOException {
     try (HistoryRecorder file = HistoryRecorder.create(directory.historyNdjson(), unused -> {})) {
       for (int i = 0; i < history.size(); i++) {

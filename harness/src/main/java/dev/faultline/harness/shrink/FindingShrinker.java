@@ -1,14 +1,14 @@
 package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.run.Run;
-import dev.faultline.harness.run.RunListener;
 import dev.faultline.harness.run.RunReport;
-import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.shrink.ShrinkSearch.Attempts;
 import dev.faultline.harness.story.NodeStory;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.ExperimentRunner;
+import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.results.text.ScreenText;
 import dev.faultline.results.text.ShellCommand;
 import java.io.IOException;
@@ -34,14 +34,15 @@ public final class FindingShrinker {
   public static final String WARNING_SOURCE = "shrink";
 
   private final FindingMatcher matcher;
-  private final Path original;
+  private final StoredFinding original;
   private final Candidate candidate;
   private final boolean simulated;
   private final Path out;
   private final int tries;
   private final TimeLimit limit;
   private final Consumer<String> progress;
-  private final Trials trials;
+  private final ExperimentRunner runner;
+  private final Reproducer reproducer;
 
   /**
    * Creates a shrinker.
@@ -54,14 +55,15 @@ public final class FindingShrinker {
   public FindingShrinker(
       StoredFinding finding, Path out, int tries, TimeLimit limit, Consumer<String> progress) {
     this.matcher = finding.matcher();
-    this.original = finding.report().directory().path();
+    this.original = finding;
     this.candidate = finding.candidate();
     this.simulated = finding.isSimulated();
     this.out = out;
     this.tries = tries;
     this.limit = limit;
     this.progress = progress;
-    this.trials = new Trials(matcher, simulated, out, limit);
+    this.runner = new ExperimentRunner(Optional.of(out), limit.end());
+    this.reproducer = new Reproducer(matcher, candidate, runner);
   }
 
   /**
@@ -70,23 +72,22 @@ public final class FindingShrinker {
    * @return the smallest run found; empty if the finding could not be reproduced
    */
   public Optional<MinimizedFinding> shrink() throws IOException, EnvironmentException {
-    try (PlannedRun planned = PlannedRun.of(candidate)) {
-      planned.prepare(out).close(); // Reports missing prerequisites, such as a plugin.
-    }
+    candidate.prepare(out).close(); // Reports missing prerequisites, such as a plugin.
     Optional<Reproduction> first =
-        trials.reproduce(candidate, simulated ? FIRST_TRIES : tries, Long.MAX_VALUE);
+        reproducer.reproduce(candidate, simulated ? FIRST_TRIES : tries, Long.MAX_VALUE);
     if (first.isEmpty()) {
+      original.restoreLatest(out);
       return Optional.empty();
     }
     var attempts = simulated ? new Attempts(1, MAX_SEEDS) : new Attempts(tries, tries);
     Reproduction smallest =
-        new ShrinkSearch(first.get(), trials, attempts, limit, progress).search();
-    NodeStory nodes = new NodeStory();
-    RunReport report = simulated ? keep(smallest.candidate(), nodes) : trials.kept();
+        new ShrinkSearch(first.get(), reproducer, attempts, limit, progress).search();
+    RunOutcome.Stored stored = runner.store(smallest.outcome());
+    RunReport report = stored.report();
     for (String warning : warnings(smallest)) {
       report = report.with(WARNING_SOURCE, warning);
     }
-    return Optional.of(MinimizedFinding.of(report, nodes));
+    return Optional.of(MinimizedFinding.of(report, stored.nodes()));
   }
 
   private List<String> warnings(Reproduction smallest) {
@@ -95,7 +96,12 @@ public final class FindingShrinker {
     if (!doubts.isEmpty()) {
       warnings.add(
           "The minimized run may show a different bug: %s. Compare it with %s"
-              .formatted(String.join("; ", doubts), ShellCommand.portable(original)));
+              .formatted(
+                  String.join("; ", doubts),
+                  ShellCommand.portable(original.report().directory().path())));
+    }
+    if (limit.isOver() && smallest.candidate().equals(candidate)) {
+      warnings.add("Nothing was removed from the run before the search ended. Raise --time-limit.");
     }
     if (!smallest.lateSteps().isEmpty()) {
       warnings.add(
@@ -107,18 +113,7 @@ public final class FindingShrinker {
 
   /** Returns the number of runs executed. */
   public long runs() {
-    return trials.runs();
-  }
-
-  /** Repeats a simulated run in order to store it. */
-  private RunReport keep(Candidate smallest, NodeStory nodes)
-      throws IOException, EnvironmentException {
-    try (PlannedRun planned = PlannedRun.of(smallest);
-        RunSetup preparation = planned.prepare(out)) {
-      RunReport report = new Run(preparation.request().with(nodes), RunListener.SILENT).execute();
-      planned.storePlanPath(report.directory());
-      return report;
-    }
+    return reproducer.runs();
   }
 
   /**

@@ -8,24 +8,30 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.results.text.NumberText;
 import java.time.Duration;
 import java.util.List;
 
-/**
- * A run that reproduced the finding.
- *
- * @param candidate the configuration that was run
- * @param scenario its resolved scenario
- * @param history its history
- * @param results the result of each checker
- */
-record Reproduction(
-    Candidate candidate, Scenario scenario, History history, List<CheckResult> results) {
+/** A run that reproduced the finding, with its resolved scenario. */
+record Reproduction(RunOutcome outcome, Scenario scenario) {
 
-  Reproduction {
-    results = List.copyOf(results);
+  Reproduction(RunOutcome outcome) {
+    this(outcome, outcome.candidate().scenario());
+  }
+
+  Candidate candidate() {
+    return outcome.candidate();
+  }
+
+  History history() {
+    return outcome.history();
+  }
+
+  List<CheckResult> results() {
+    return outcome.results();
   }
 
   /**
@@ -33,7 +39,7 @@ record Reproduction(
    * for the next run. One fault weighs as much as a hundred operations.
    */
   long cost() {
-    List<FaultStep> faults = candidate.plan().steps();
+    List<FaultStep> faults = candidate().plan().steps();
     int ofWorld =
         scenario.cluster().kind() == ClusterKind.SIMULATED
             ? SimulatorFault.values().length - scenario.world().spared().size()
@@ -52,7 +58,7 @@ record Reproduction(
   String size() {
     return "%s, %s, %s, %s in %s"
         .formatted(
-            NumberText.count(candidate.plan().steps().size(), "fault"),
+            NumberText.count(candidate().plan().steps().size(), "fault"),
             NumberText.count(scenario.cluster().nodes(), "node"),
             NumberText.count(scenario.load().concurrency(), "client"),
             NumberText.count(operations(), "operation"),
@@ -64,7 +70,7 @@ record Reproduction(
     int operations = 0;
     int last = lastEvent();
     for (int i = 0; i <= last; i++) {
-      if (history.process(i) >= 0 && history.type(i) == EventType.INVOKE) {
+      if (history().process(i) >= 0 && history().type(i) == EventType.INVOKE) {
         operations++;
       }
     }
@@ -73,8 +79,8 @@ record Reproduction(
 
   /** Returns the time from the start of the main phase until the finding was established. */
   Duration timeToFinding() {
-    long beginNanos = FaultWindows.of(history).phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
-    return Duration.ofNanos(history.timeNanos(lastEvent()) - beginNanos);
+    long beginNanos = FaultWindows.of(history()).phase(Phase.MAIN).map(Phase::timeNanos).orElse(0L);
+    return Duration.ofNanos(history().timeNanos(lastEvent()) - beginNanos);
   }
 
   private int lastEvent() {
@@ -82,11 +88,11 @@ record Reproduction(
   }
 
   Violation violation() {
-    return Violation.first(history, results).orElseThrow();
+    return Violation.first(history(), results()).orElseThrow();
   }
 
   /** Returns the ids of the plan's steps that had not begun when the violation was complete. */
   List<String> lateSteps() {
-    return candidate.stepsAfter(history, lastEvent());
+    return candidate().stepsAfter(history(), lastEvent());
   }
 }

@@ -2,12 +2,17 @@ package dev.faultline.harness.shrink;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.simulation.SimulatorFault;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.Variants;
+import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.HumanDuration;
@@ -55,7 +60,7 @@ final class ShrinkSearch {
   private static final Duration FIRST_FAULT = Duration.ofMillis(200);
 
   private static final Duration MIN_FAULT_DURATION = Duration.ofMillis(50);
-  private static final List<Integer> NODES = List.of(3);
+  private static final int MIN_NODES = 3;
   private static final List<Integer> PROCESSES = List.of(1, 2, 3, 4, 6, 8, 12);
   private static final List<Integer> RATES = List.of(5, 10, 20, 50, 100, 200);
   private static final int SMALL_RATE = 50;
@@ -63,10 +68,11 @@ final class ShrinkSearch {
   private static final ScenarioKey<?> KEYS_AT_ONCE = Scenario.key("keys").orElseThrow();
   private static final List<Integer> KEYS = List.of(1, 2);
 
-  private final Trials trials;
+  private final Reproducer reproducer;
   private final Attempts attempts;
   private final TimeLimit limit;
   private final Consumer<String> progress;
+  private final List<Integer> nodeCounts;
   private Reproduction best;
   private int runsPerCandidate;
 
@@ -77,16 +83,40 @@ final class ShrinkSearch {
    */
   ShrinkSearch(
       Reproduction shown,
-      Trials trials,
+      Reproducer reproducer,
       Attempts attempts,
       TimeLimit limit,
       Consumer<String> progress) {
     this.best = shown;
-    this.trials = trials;
+    this.reproducer = reproducer;
     this.attempts = attempts;
     this.limit = limit;
     this.progress = progress;
     this.runsPerCandidate = attempts.first();
+    this.nodeCounts = nodeCounts(shown.scenario());
+  }
+
+  /**
+   * Returns the sizes to which the cluster may shrink, in ascending order. If the system declares
+   * sizes, another one may fail for a reason of its own, such as a shard without a replica.
+   */
+  static List<Integer> nodeCounts(Scenario scenario) {
+    List<Integer> declared =
+        Stream.concat(
+                GivenOptions.NONE
+                    .withDefaultsOf(scenario.system())
+                    .text(ClusterSettings.NODES)
+                    .stream(),
+                RunSetup.ask(scenario, SystemUnderTest::huntVariants).settings().stream()
+                    .filter(each ->
+                        !each.isArgument() && each.names().contains(ClusterSettings.NODES.word()))
+                    .flatMap(each -> each.values().stream()))
+            .filter(value -> !value.equals(Variants.DEFAULT))
+            .map(Integer::valueOf)
+            .toList();
+    return declared.isEmpty()
+        ? List.of(MIN_NODES)
+        : declared.stream().filter(count -> count >= MIN_NODES).distinct().sorted().toList();
   }
 
   /**
@@ -95,7 +125,7 @@ final class ShrinkSearch {
    */
   Reproduction search() throws IOException, EnvironmentException {
     dropLateFaults();
-    while (!limit.isOver()) {
+    while (hasTime()) {
       long before = best.cost();
       reduceOnce();
       if (best.cost() == before) {
@@ -109,20 +139,25 @@ final class ShrinkSearch {
     return best;
   }
 
-  /**
-   * Removes the faults that begin after the violation, which cannot have caused it. In simulation
-   * this takes one or two runs, so it is done even after the time limit.
-   */
+  /** Returns whether another reduction leaves time for the two runs that remove late faults. */
+  private boolean hasTime() {
+    return !limit.expiresWithin(
+        best.lateSteps().isEmpty() ? 0 : 2 * reproducer.reproductionNanos());
+  }
+
+  /** Removes the faults that begin after the violation, which cannot have caused it. */
   private void dropLateFaults() throws IOException, EnvironmentException {
     for (List<String> late = best.lateSteps();
-        !late.isEmpty() && !limit.isStopped();
+        !late.isEmpty() && !limit.isOver();
         late = best.lateSteps()) {
       Candidate candidate = best.candidate();
       boolean isDropped =
           isSimulated()
-              ? accept(trials.replay(candidate.withoutSteps(late)))
-                  || accept(trials.replay(candidate.withoutStepsInSameSetup(late)))
-              : reproduces(candidate.withoutSteps(late));
+              ? accept(reproducer.replay(candidate.withoutSteps(late)))
+                  || accept(reproducer.replay(candidate.withoutStepsInSameSetup(late)))
+              : accept(
+                  reproducer.reproduce(
+                      candidate.withoutSteps(late), runsPerCandidate, best.cost()));
       if (!isDropped) {
         return;
       }
@@ -133,9 +168,7 @@ final class ShrinkSearch {
     shorten();
     reduceAll();
     reduce(LoadSettings.RATE, RATES);
-    if (best.scenario().cluster().services().isEmpty()) { // Named Compose services are kept.
-      reduce(ClusterSettings.NODES, NODES);
-    }
+    reduce(ClusterSettings.NODES, nodeCounts);
     reduce(KEYS_AT_ONCE, KEYS);
     reduce(LoadSettings.CONCURRENCY, PROCESSES);
     smallest(
@@ -219,12 +252,26 @@ final class ShrinkSearch {
   /** Sets {@code key} to the smallest of {@code numbers} that still reproduces the finding. */
   private void reduce(ScenarioKey<?> key, List<Integer> numbers)
       throws IOException, EnvironmentException {
-    double now = Double.parseDouble(best.candidate().options().text(key).orElse(key.defaultText()));
     for (int number : numbers) {
-      if (number < now && reproduces(best.candidate().with(key, number).withPlanThatFits())) {
+      if (isReduction(key, number) && reproduces(reduced(best.candidate(), key, number))) {
         return;
       }
     }
+  }
+
+  /** Returns whether {@code key} applies to the best run, and is greater than {@code number}. */
+  private boolean isReduction(ScenarioKey<?> key, int number) {
+    return best.scenario().unused(List.of(key)).isEmpty()
+        && number
+            < Double.parseDouble(best.candidate().options().text(key).orElse(key.defaultText()));
+  }
+
+  private Candidate reduced(Candidate candidate, ScenarioKey<?> key, int number) {
+    if (!isReduction(key, number)) {
+      return candidate;
+    }
+    Candidate smaller = candidate.with(key, number);
+    return key.equals(ClusterSettings.NODES) ? smaller.withPlanThatFits() : smaller;
   }
 
   /**
@@ -232,14 +279,14 @@ final class ShrinkSearch {
    * at intermediate sizes.
    */
   private void reduceAll() throws IOException, EnvironmentException {
-    if (best.scenario().load().rate() > SMALL_RATE) {
+    if (isReduction(LoadSettings.RATE, SMALL_RATE)) {
+      Candidate small = reduced(best.candidate(), LoadSettings.RATE, SMALL_RATE);
+      small = reduced(small, KEYS_AT_ONCE, KEYS.getLast());
+      small = reduced(small, LoadSettings.CONCURRENCY, SMALL_CONCURRENCY);
       reproduces(
-          best.candidate()
-              .with(LoadSettings.RATE, SMALL_RATE)
-              .with(ClusterSettings.NODES, NODES.getFirst())
-              .with(KEYS_AT_ONCE, KEYS.getLast())
-              .with(LoadSettings.CONCURRENCY, SMALL_CONCURRENCY)
-              .withPlanThatFits());
+          nodeCounts.isEmpty()
+              ? small
+              : reduced(small, ClusterSettings.NODES, nodeCounts.getFirst()));
     }
   }
 
@@ -262,22 +309,37 @@ final class ShrinkSearch {
   }
 
   private boolean reproduces(Candidate candidate) throws IOException, EnvironmentException {
-    if (limit.isOver()) {
+    if (!hasTime()) {
       return false;
     }
-    return accept(trials.reproduce(candidate, runsPerCandidate, best.cost()));
+    return accept(reproducer.reproduce(candidate, runsPerCandidate, best.cost()));
   }
 
   /** Makes a successful trial the best run so far, and returns whether it was successful. */
-  private boolean accept(Optional<Reproduction> shown) {
-    shown.ifPresent(smaller -> {
-      String before = best.size();
-      best = smaller;
-      if (!best.size().equals(before)) {
-        progress.accept(best.size() + " (run " + trials.runs() + ")");
-      }
-    });
-    return shown.isPresent();
+  private boolean accept(Optional<Reproduction> shown) throws IOException, EnvironmentException {
+    if (shown.isEmpty()) {
+      return false;
+    }
+    Reproduction smaller = shown.get();
+    if (needsControl(smaller.candidate()) && reproducer.hasOtherCause(smaller.candidate())) {
+      smaller.outcome().discard();
+      return false;
+    }
+    if (!smaller.size().equals(best.size())) {
+      progress.accept(smaller.size() + " (run " + reproducer.runs() + ")");
+    }
+    best.outcome().discard();
+    best = smaller;
+    return true;
+  }
+
+  /** Returns whether {@code smaller} changes the cluster or the load, or removes the last fault. */
+  private boolean needsControl(Candidate smaller) {
+    Candidate before = best.candidate();
+    return (smaller.plan().steps().isEmpty() && !before.plan().steps().isEmpty())
+        || Stream.of(
+                ClusterSettings.NODES, LoadSettings.RATE, LoadSettings.CONCURRENCY, KEYS_AT_ONCE)
+            .anyMatch(key -> !smaller.options().text(key).equals(before.options().text(key)));
   }
 
   /** Tests whether a sublist is sufficient to reproduce the finding. */

@@ -10,6 +10,8 @@ import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.nemeses.plan.FaultPlan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -52,9 +54,21 @@ public record StoredFinding(RunReport report, Candidate candidate) {
     if (!Files.exists(report.directory().checksums())) {
       return Optional.empty();
     }
-    try (PlannedRun planned = PlannedRun.of(candidate);
-        RunSetup setup = planned.prepare(Path.of(""))) {
+    try (RunSetup setup = candidate.prepare(Path.of(""))) {
       return ReplayCheck.changedPrograms(report.directory(), setup.request());
+    }
+  }
+
+  /** Returns what the run observed. */
+  public RunOutcome outcome() {
+    return RunOutcome.of(candidate, report);
+  }
+
+  /** Makes this run the latest again if it is in {@code out}, after later runs were deleted. */
+  public void restoreLatest(Path out) throws IOException {
+    Path parent = report.directory().path().toAbsolutePath().resolveSibling("");
+    if (Files.isDirectory(out) && Files.isSameFile(out, parent)) {
+      report.directory().makeLatest();
     }
   }
 
@@ -68,6 +82,6 @@ public record StoredFinding(RunReport report, Candidate candidate) {
    * duration.
    */
   public String size() {
-    return new Reproduction(candidate, scenario(), report.history(), report.results()).size();
+    return new Reproduction(outcome(), scenario()).size();
   }
 }

@@ -1,47 +1,36 @@
 package dev.faultline.harness.shrink;
 
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Ends a search at a deadline or on request. Thread-safe. */
 public final class TimeLimit {
 
   private final long endNanos;
-
-  // Guarded by this.
-  private boolean stopped;
-  private @Nullable Runnable interruption;
+  private final CompletableFuture<Boolean> end = new CompletableFuture<>();
 
   /** Creates a limit that expires {@code time} from now. */
   public TimeLimit(Duration time) {
     this.endNanos = System.nanoTime() + time.toNanos();
+    var unused = end.completeOnTimeout(true, time.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** Stops the search and interrupts the run in progress. */
-  public synchronized void stop() {
-    stopped = true;
-    if (interruption != null) {
-      interruption.run();
-    }
+  /** Makes the limit expire now. */
+  public void stop() {
+    end.complete(true);
   }
 
-  /**
-   * Registers the action that interrupts the current run when the search is stopped. Runs it
-   * immediately if the search has already been stopped.
-   */
-  synchronized void whenStopped(Runnable interrupt) {
-    interruption = interrupt;
-    if (stopped) {
-      interrupt.run();
-    }
+  public boolean isOver() {
+    return expiresWithin(0);
   }
 
-  /** Returns whether {@link #stop} was called. */
-  synchronized boolean isStopped() {
-    return stopped;
+  boolean expiresWithin(long nanos) {
+    return end.isDone() || endNanos - System.nanoTime() <= nanos;
   }
 
-  synchronized boolean isOver() {
-    return stopped || System.nanoTime() - endNanos >= 0;
+  /** Returns a future that completes when the limit expires. */
+  CompletableFuture<?> end() {
+    return end;
   }
 }

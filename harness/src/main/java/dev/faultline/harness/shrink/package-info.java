@@ -4,7 +4,7 @@
  * trace.
  *
  * <p>{@link dev.faultline.harness.shrink.ShrinkSearch} decides what to remove, and in which order.
- * {@link dev.faultline.harness.shrink.Trials} tests whether a smaller run still reproduces the
+ * {@link dev.faultline.harness.shrink.Reproducer} tests whether a smaller run still reproduces the
  * finding, either in simulation, which takes milliseconds, or on a real cluster.
  *
  * <p>{@link dev.faultline.harness.shrink.FindingMatcher} defines what counts as the same finding.

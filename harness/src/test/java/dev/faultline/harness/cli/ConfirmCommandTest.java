@@ -53,7 +53,9 @@ class ConfirmCommandTest {
   @Test
   void aFixIsConfirmed() {
     Ran confirmed = confirm("--deviation=");
-    assertThat(confirmed.out()).startsWith("VALID").contains("Fixed", "of 20 runs", "0 of 60 runs");
+    assertThat(confirmed.out())
+        .startsWith("VALID")
+        .contains("Fixed", "of 20 runs", "less than 5.0 %");
     assertThat(confirmed.status()).isZero();
     assertThat(latest()).isEqualTo(original);
   }

@@ -129,7 +129,7 @@ class HuntSummaryTest {
 
   private Ran shrink(String... options) {
     List<String> words =
-        new ArrayList<>(List.of("shrink", "latest", "--time-limit=3s", "--out=" + directory));
+        new ArrayList<>(List.of("shrink", "latest", "--time-limit=5s", "--out=" + directory));
     words.addAll(List.of(options));
     return run(words.toArray(String[]::new));
   }

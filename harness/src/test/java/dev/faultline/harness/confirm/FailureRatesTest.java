@@ -2,7 +2,10 @@ package dev.faultline.harness.confirm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.vary.Tally;
+import dev.faultline.nemeses.SitePattern;
 import dev.faultline.results.ExitCode;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
@@ -23,7 +26,24 @@ class FailureRatesTest {
     kinds.put(FINDING, failed);
     kinds.put(CRASH, crashed);
     kinds.values().removeIf(count -> count == 0);
-    return new Tally(runs, failed, runs - failed - crashed - unknown, kinds);
+    return new Tally(runs, failed, runs - failed - crashed - unknown, unknown, kinds);
+  }
+
+  private static FailureRates rates(Optional<Tally> before, Tally after) {
+    return new FailureRates(before, after, Map.of(), Optional.empty());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"5, UNKNOWN", "6, VALID"})
+  void everySiteOfAMovedFailpointNeedsPasses(int passes, ExitCode code) {
+    FailureRates rates =
+        new FailureRates(
+            Optional.of(tally(20, 20, 0, 0)),
+            tally(60, 0, 0, 0),
+            Map.of(SitePattern.parse("fsync:db"), passes),
+            Optional.empty());
+    assertThat(rates.exitCode()).isEqualTo(code);
+    assertThat(rates.needsNewRuns()).isEqualTo(code == ExitCode.UNKNOWN);
   }
 
   @ParameterizedTest
@@ -41,8 +61,7 @@ class FailureRatesTest {
   void aFixNeedsOldFailuresAndEnoughNewPasses(
       int oldRuns, int oldFailed, int runs, int failed, int unknown, ExitCode code, String text) {
     FailureRates rates =
-        new FailureRates(
-            Optional.of(tally(oldRuns, oldFailed, 0, 0)), tally(runs, failed, 0, unknown));
+        rates(Optional.of(tally(oldRuns, oldFailed, 0, 0)), tally(runs, failed, 0, unknown));
     assertThat(rates.exitCode()).isEqualTo(code);
     assertThat(rates.conclusion()).contains(text);
   }
@@ -57,42 +76,40 @@ class FailureRatesTest {
   void failuresThatMayHaveBecomeInconclusiveAreNotFixed(
       int oldRuns, int oldFailed, int oldUnknown, int runs, int unknown, ExitCode code) {
     FailureRates rates =
-        new FailureRates(
-            Optional.of(tally(oldRuns, oldFailed, 0, oldUnknown)), tally(runs, 0, 0, unknown));
+        rates(Optional.of(tally(oldRuns, oldFailed, 0, oldUnknown)), tally(runs, 0, 0, unknown));
     assertThat(rates.exitCode()).isEqualTo(code);
     assertThat(rates.conclusion()).startsWith(code == ExitCode.VALID ? "Fixed" : "Weak evidence");
   }
 
   @Test
   void failuresThatMayHaveBecomeAKnownCrashAreNotFixed() {
-    assertThat(new FailureRates(Optional.of(tally(20, 14, 1, 0)), tally(200, 0, 140, 0)).exitCode())
+    assertThat(rates(Optional.of(tally(20, 14, 1, 0)), tally(200, 0, 140, 0)).exitCode())
         .isEqualTo(ExitCode.UNKNOWN);
   }
 
   @Test
   void withoutTheOldBuildAFixCanOnlyBeRefuted() {
-    assertThat(new FailureRates(Optional.empty(), tally(900, 0, 0, 0)).exitCode())
-        .isEqualTo(ExitCode.UNKNOWN);
-    assertThat(new FailureRates(Optional.empty(), tally(9, 1, 0, 0)).exitCode())
-        .isEqualTo(ExitCode.INVALID);
+    assertThat(rates(Optional.empty(), tally(900, 0, 0, 0)).exitCode()).isEqualTo(ExitCode.UNKNOWN);
+    assertThat(rates(Optional.empty(), tally(9, 1, 0, 0)).exitCode()).isEqualTo(ExitCode.INVALID);
   }
 
   @Test
-  void anotherViolationCountsOnlyIfTheOldBuildLacksIt() {
+  void anotherViolationCountsOnlyIfTheOldBuildIsShownToLackIt() {
     Tally after = tally(70, 0, 2, 1);
     assertThat(after.describe())
         .isEqualTo("0 of 70 runs fail, 2 with another violation, 1 inconclusive");
-    assertThat(new FailureRates(Optional.of(tally(20, 14, 1, 0)), after).exitCode())
-        .isEqualTo(ExitCode.VALID);
-    assertThat(new FailureRates(Optional.of(tally(20, 14, 0, 0)), after).exitCode())
+    assertThat(rates(Optional.of(tally(20, 14, 1, 0)), after).exitCode()).isEqualTo(ExitCode.VALID);
+    assertThat(rates(Optional.of(tally(20, 14, 0, 0)), after).exitCode())
+        .isEqualTo(ExitCode.UNKNOWN);
+    assertThat(rates(Optional.empty(), tally(70, 0, 70, 0)).exitCode()).isEqualTo(ExitCode.UNKNOWN);
+    assertThat(rates(Optional.of(tally(70, 50, 0, 0)), tally(70, 0, 7, 0)).exitCode())
         .isEqualTo(ExitCode.INVALID);
   }
 
   @ParameterizedTest
   @CsvSource({"6, 1, not a regression", "6, 0, probably a regression", "2, 0, too few failures"})
   void aBaselineIsComparedByItsFailures(int hunted, int baseline, String conclusion) {
-    FailureRates rates =
-        new FailureRates(Optional.of(tally(10, hunted, 0, 0)), tally(10, baseline, 0, 0));
+    FailureRates rates = rates(Optional.of(tally(10, hunted, 0, 0)), tally(10, baseline, 0, 0));
     assertThat(rates.describeBaseline("v1"))
         .startsWith(conclusion)
         .contains(baseline + " of 10 runs fail with v1");
@@ -105,15 +122,15 @@ class FailureRatesTest {
     RandomGenerator random = new SplittableRandom(1);
     int confirmed = 0;
     for (int trial = 0; trial < 1_000; trial++) {
-      FailureRates rates = new FailureRates(Optional.of(Tally.EMPTY), Tally.EMPTY);
+      FailureRates rates = rates(Optional.of(Tally.EMPTY), Tally.EMPTY);
       int failed = 0;
       for (int runs = 1; rates.needsOldRuns(); runs++) {
         failed += random.nextDouble() < rate ? 1 : 0;
-        rates = new FailureRates(Optional.of(tally(runs, failed, 0, 0)), Tally.EMPTY);
+        rates = rates(Optional.of(tally(runs, failed, 0, 0)), Tally.EMPTY);
       }
       int runs = rates.requiredPasses();
       int stillFailed = (int) random.doubles(runs).filter(draw -> draw < rate / 2).count();
-      FailureRates both = new FailureRates(rates.before(), tally(runs, stillFailed, 0, 0));
+      FailureRates both = rates(rates.before(), tally(runs, stillFailed, 0, 0));
       confirmed += both.exitCode() == ExitCode.VALID ? 1 : 0;
     }
     assertThat(confirmed).isLessThan(5);

@@ -7,11 +7,15 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.ExperimentRunner;
+import dev.faultline.harness.vary.RunOutcome;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.PlanJson;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class LateFaultsTest {
@@ -34,17 +38,18 @@ class LateFaultsTest {
   }
 
   @Test
-  void faultsAfterTheViolationAreRemovedEvenAfterTheTimeLimit() throws Exception {
+  void faultsAfterTheViolationAreRemovedFirst() throws Exception {
     Candidate candidate = candidate();
     SimulatedRun run = ShrunkRuns.again(candidate, NodeWatch.NONE);
-    Reproduction first =
-        new Reproduction(candidate, candidate.scenario(), run.history(), run.results());
-    TimeLimit expired = new TimeLimit(Duration.ZERO);
+    Reproduction first = new Reproduction(RunOutcome.of(candidate, run, Optional.empty()));
+    TimeLimit limit = new TimeLimit(Duration.ofDays(1));
     var matcher = new FindingMatcher(run.history(), run.results());
-    var trials = new Trials(matcher, true, Path.of(""), expired);
+    var reproducer =
+        new Reproducer(matcher, candidate, new ExperimentRunner(Optional.empty(), limit.end()));
 
     Reproduction smallest =
-        new ShrinkSearch(first, trials, new ShrinkSearch.Attempts(1, 1), expired, unused -> {})
+        new ShrinkSearch(
+                first, reproducer, new ShrinkSearch.Attempts(1, 1), limit, unused -> limit.stop())
             .search();
 
     assertThat(smallest.candidate().plan().steps()).map(FaultStep::id).containsExactly("early");

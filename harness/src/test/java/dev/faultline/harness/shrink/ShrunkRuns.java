@@ -12,6 +12,8 @@ import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.SimulatorFaultRates;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.ExperimentRunner;
 import dev.faultline.results.FindingKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 
@@ -79,15 +83,15 @@ final class ShrunkRuns {
               .with(FaultSettings.PLAN, "");
     }
     FindingMatcher matcher = new FindingMatcher(run.run().history(), run.run().results());
-    var trials = new Trials(matcher, true, Path.of(""), new TimeLimit(Duration.ofHours(1)));
-    Reproduction first = trials.reproduce(candidate, FIRST_TRIES, Long.MAX_VALUE).orElseThrow();
+    var reproducer =
+        new Reproducer(
+            matcher, candidate, new ExperimentRunner(Optional.empty(), new CompletableFuture<>()));
+    Reproduction first = reproducer.reproduce(candidate, FIRST_TRIES, Long.MAX_VALUE).orElseThrow();
     TimeLimit limit = new TimeLimit(time);
     var attempts = new ShrinkSearch.Attempts(1, 16);
     return new Small(
         matcher.original().kind(),
-        new ShrinkSearch(
-                first, new Trials(matcher, true, Path.of(""), limit), attempts, limit, unused -> {})
-            .search());
+        new ShrinkSearch(first, reproducer, attempts, limit, unused -> {}).search());
   }
 
   private static SimulatorFaultRates world(HuntedRun run) {

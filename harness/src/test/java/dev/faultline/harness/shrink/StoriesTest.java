@@ -8,6 +8,7 @@ import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.story.NodeStory;
 import dev.faultline.harness.story.Story;
 import dev.faultline.harness.story.Story.StoryStep;
+import dev.faultline.harness.vary.Candidate;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.results.text.ScreenText;
 import java.nio.file.Files;

@@ -2,21 +2,44 @@ package dev.faultline.harness.shrink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.Experiment;
+import dev.faultline.harness.vary.ExperimentRunner;
+import dev.faultline.harness.vary.RunOutcome;
+import dev.faultline.harness.vary.Variation;
+import dev.faultline.nemeses.plan.FaultPlan;
 import java.time.Duration;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class TimeLimitTest {
 
   @Test
-  void aRunThatIsPreparedWhileTheSearchIsStoppedEndsToo() {
-    TimeLimit limit = new TimeLimit(Duration.ofDays(1));
-    AtomicInteger interrupted = new AtomicInteger();
+  void theRunInProgressIsAbandonedAtTheLimit() throws Exception {
+    Candidate endless =
+        new Candidate(GivenOptions.NONE, FaultPlan.EMPTY)
+            .with(ClusterSettings.CLUSTER, "simulated")
+            .with(Scenario.SEED, 1)
+            .with(LoadSettings.DURATION, "60m");
+    TimeLimit limit = new TimeLimit(Duration.ofMillis(300));
+    var experiment =
+        new Experiment<Variation>() {
+          @Override
+          public Optional<Variation> next() {
+            return Optional.of(() -> endless);
+          }
 
-    limit.stop();
-    limit.whenStopped(interrupted::incrementAndGet);
+          @Override
+          public void record(Variation variation, RunOutcome outcome) {
+            throw new AssertionError("the run was not abandoned");
+          }
+        };
 
+    assertThat(new ExperimentRunner(Optional.empty(), limit.end()).run(experiment)).isFalse();
     assertThat(limit.isOver()).isTrue();
-    assertThat(interrupted).hasValue(1);
   }
 }

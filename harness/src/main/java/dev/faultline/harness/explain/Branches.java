@@ -2,16 +2,20 @@ package dev.faultline.harness.explain;
 
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
-import dev.faultline.harness.shrink.Candidate;
 import dev.faultline.harness.simulation.Branch;
 import dev.faultline.harness.system.NodeWatch;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.RunOutcome;
+import dev.faultline.harness.vary.Tally;
+import dev.faultline.harness.vary.Variation;
+import dev.faultline.results.FindingKind;
 import dev.faultline.results.explain.FailureRate;
 import java.time.Duration;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One way to vary the explained run, with the outcomes of the runs that have tried it. */
-final class Variation {
+/** The runs that branch from the explained run at one time, with their outcomes. */
+final class Branches implements Variation {
 
   private static final int MAX_RUNS = 20;
 
@@ -22,11 +26,10 @@ final class Variation {
   private final NodeWatch watch;
   private final long branchNanos;
   private final boolean removesFault;
-  private int runs;
-  private int failures;
-  private int otherViolations;
+  private int started;
+  private Tally tally = Tally.EMPTY;
 
-  private Variation(Candidate candidate, NodeWatch watch, long branchNanos, boolean removesFault) {
+  private Branches(Candidate candidate, NodeWatch watch, long branchNanos, boolean removesFault) {
     this.candidate = candidate;
     this.watch = watch;
     this.branchNanos = branchNanos;
@@ -34,8 +37,8 @@ final class Variation {
   }
 
   /** Returns the variation that changes only the random choices from {@code branchNanos} on. */
-  static Variation branch(Candidate original, long branchNanos) {
-    return new Variation(original, NodeWatch.NONE, branchNanos, false);
+  static Branches at(Candidate original, long branchNanos) {
+    return new Branches(original, NodeWatch.NONE, branchNanos, false);
   }
 
   /**
@@ -44,18 +47,19 @@ final class Variation {
    *
    * @param watch suppresses the fault, unless {@code candidate} already lacks it
    */
-  static Variation without(Candidate candidate, NodeWatch watch, long branchNanos) {
-    return new Variation(candidate, watch, branchNanos, true);
+  static Branches without(Candidate candidate, NodeWatch watch, long branchNanos) {
+    return new Branches(candidate, watch, branchNanos, true);
   }
 
-  /** Returns the configuration of the next run. */
-  Candidate nextRun() {
-    if (removesFault && runs == 0) {
+  @Override
+  public Candidate nextRun() {
+    int number = started++;
+    if (removesFault && number == 0) {
       return candidate;
     }
     Scenario scenario = candidate.scenario();
     Duration at = Duration.ofNanos(branchNanos);
-    Branch added = new Branch(at, scenario.seed().fork("branch " + runs + " at " + branchNanos));
+    Branch added = new Branch(at, scenario.seed().fork("branch " + number + " at " + branchNanos));
     return candidate.with(
         SimulatorFaultOptions.BRANCH,
         Stream.concat(
@@ -65,7 +69,8 @@ final class Variation {
             .collect(Collectors.joining(",")));
   }
 
-  NodeWatch watch() {
+  @Override
+  public NodeWatch watch() {
     return watch;
   }
 
@@ -78,23 +83,21 @@ final class Variation {
     return removesFault;
   }
 
-  /** Counts a run. {@code isInvalid} says whether it had a violation of any kind. */
-  void count(boolean hasFailed, boolean isInvalid) {
-    runs++;
-    failures += hasFailed ? 1 : 0;
-    otherViolations += isInvalid && !hasFailed ? 1 : 0;
+  void count(boolean hasFailed, RunOutcome outcome) {
+    tally = tally.plus(hasFailed, outcome.verdict(), FindingKind.allIn(outcome.results()));
   }
 
   FailureRate rate() {
-    return FailureRate.of(failures, runs);
+    return tally.rate();
   }
 
   /** Returns the number of runs that had only violations of other kinds. */
   int otherViolations() {
-    return otherViolations;
+    return tally.otherViolations();
   }
 
   boolean needsRuns() {
-    return runs < (failures == 0 || failures == runs ? UNANIMOUS_RUNS : MAX_RUNS);
+    return started
+        < (tally.failed() == 0 || tally.failed() == tally.runs() ? UNANIMOUS_RUNS : MAX_RUNS);
   }
 }

@@ -1,21 +1,30 @@
-package dev.faultline.harness.shrink;
+package dev.faultline.harness.vary;
 
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
+import dev.faultline.harness.Seed;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.SimulatorFeature;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.nemeses.plan.Trigger;
+import dev.faultline.results.text.ShellCommand;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -27,6 +36,9 @@ import java.util.stream.Collectors;
  */
 public record Candidate(GivenOptions options, FaultPlan plan) {
 
+  private static final List<ScenarioKey<?>> OMITTED_KEYS =
+      List.of(Scenario.NAME, FaultSettings.PLAN);
+
   /**
    * Returns a copy with {@code key} set to {@code value}, whose string form must be in scenario
    * file syntax.
@@ -36,7 +48,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
         options.overlaidWith(GivenOptions.ofOptions(Map.of(key, value.toString()))), plan);
   }
 
-  Candidate with(FaultPlan other) {
+  public Candidate with(FaultPlan other) {
     return new Candidate(options, other);
   }
 
@@ -51,7 +63,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
   }
 
   /** Returns a copy without the steps named {@code ids}, and without those that wait for them. */
-  Candidate withoutSteps(Collection<String> ids) {
+  public Candidate withoutSteps(Collection<String> ids) {
     List<FaultStep> left = plan.steps().stream().filter(step -> !ids.contains(step.id())).toList();
     List<String> orphans =
         left.stream().filter(step -> waitsFor(step, ids)).map(FaultStep::id).toList();
@@ -86,7 +98,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
   }
 
   /** Returns a copy without the faults that need more nodes than the cluster has. */
-  Candidate withPlanThatFits() {
+  public Candidate withPlanThatFits() {
     List<String> nodes = scenario().cluster().nodeNames();
     return with(new FaultPlan(plan.steps().stream().filter(step -> fits(step, nodes)).toList()));
   }
@@ -98,6 +110,40 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
     } catch (PlanException unused) {
       return false;
     }
+  }
+
+  /** Returns a copy with another seed, and without the branches of the previous one. */
+  public Candidate withSeed(Seed seed) {
+    return with(Scenario.SEED, seed).with(SimulatorFaultOptions.BRANCH, "");
+  }
+
+  /** Prepares a run whose directory, if it gets one, is created in {@code runs}. */
+  public RunSetup prepare(Path runs) {
+    Scenario scenario = with(FaultSettings.PLAN, new PlanJson().writeInLine(plan)).scenario();
+    return RunSetup.of(scenario, runs, reproductionCommand(scenario));
+  }
+
+  /**
+   * Returns the command that reproduces this run. The plan is inlined, because whoever receives the
+   * finding does not have the local files. Returns none if the run needs a system file or plugins.
+   */
+  private List<String> reproductionCommand(Scenario scenario) {
+    if (scenario.system() instanceof SystemChoice.UserFile
+        || !scenario.cluster().plugins().isEmpty()) {
+      return List.of();
+    }
+    GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
+    List<String> words = new ArrayList<>(List.of("run"));
+    for (ScenarioKey<?> key : Scenario.keys()) {
+      Optional<String> text = options.text(key);
+      boolean isStandard =
+          text.isEmpty() || (text.get().equals(key.defaultText()) && ofSystem.text(key).isEmpty());
+      if (!isStandard && !OMITTED_KEYS.contains(key) && scenario.unused(List.of(key)).isEmpty()) {
+        words.addAll(key.arguments(text.get()));
+      }
+    }
+    words.addAll(List.of("--" + FaultSettings.PLAN.word(), new PlanJson().writeInLine(plan)));
+    return List.of(ShellCommand.of(words));
   }
 
   /** Returns the resolved scenario. Its plan option may differ from this candidate's plan. */

@@ -1,0 +1,170 @@
+package dev.faultline.harness.confirm;
+
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.faults.FaultWindow;
+import dev.faultline.checkers.faults.FaultWindows;
+import dev.faultline.harness.shrink.Violation;
+import dev.faultline.harness.vary.Candidate;
+import dev.faultline.harness.vary.RunOutcome;
+import dev.faultline.harness.vary.Tally;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.plan.FaultPlan;
+import dev.faultline.nemeses.plan.FaultStep;
+import dev.faultline.results.FindingKind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
+
+/**
+ * Collects the runs of both builds, and decides which of them tested the finding.
+ *
+ * <p>The <em>trigger</em> of a failure is the set of planned faults that took effect before it. A
+ * VALID run is a pass only if the whole trigger of some failure of the old build took effect in it.
+ * Later runs can reveal smaller triggers and moved call sites, so all runs are counted anew each
+ * time.
+ */
+final class Evidence {
+
+  /** A run without its history. {@code effective} are the steps that took effect. */
+  private record Observed(Verdict verdict, List<FindingKind> kinds, List<FaultStep> effective) {}
+
+  private final FindingKind finding;
+  private final FaultPlan plan;
+  private final MovedSites sites = new MovedSites();
+  private final Set<List<String>> triggers = new LinkedHashSet<>();
+  private final List<Observed> before = new ArrayList<>();
+  private final List<Observed> after = new ArrayList<>();
+
+  Evidence(FindingKind finding, FaultPlan plan) {
+    this.finding = finding;
+    this.plan = plan;
+  }
+
+  /** Notes the trigger of a run of the old build, if it shows the finding. */
+  void addTrigger(RunOutcome run) {
+    Violation.first(
+            run.history(),
+            run.results().stream().filter(result -> finding.isIn(List.of(result))).toList())
+        .map(violation -> effectiveSteps(run, violation.lastEvent()))
+        .ifPresent(steps -> triggers.add(steps.stream().map(FaultStep::id).toList()));
+  }
+
+  void add(RunOutcome run, boolean isNew) {
+    if (!isNew) {
+      addTrigger(run);
+    }
+    sites.add(run.sites(), isNew);
+    (isNew ? after : before)
+        .add(
+            new Observed(
+                run.verdict(),
+                FindingKind.allIn(run.results()),
+                effectiveSteps(run, run.history().size())));
+  }
+
+  void addInconclusive(String reason, boolean isNew) {
+    (isNew ? after : before).add(new Observed(Verdict.unknown(reason), List.of(), List.of()));
+  }
+
+  private static List<FaultStep> effectiveSteps(RunOutcome run, int lastEvent) {
+    List<String> ids =
+        FaultWindows.of(run.history()).windows().stream()
+            .filter(fault ->
+                fault.effect() == FaultWindow.Effect.EFFECTIVE && fault.startEvent() <= lastEvent)
+            .map(FaultWindow::id)
+            .toList();
+    return run.candidate().plan().steps().stream().filter(step -> ids.contains(step.id())).toList();
+  }
+
+  /** Returns {@code candidate} with its failpoints at the call sites of the new build. */
+  Candidate aim(Candidate candidate, RandomGenerator random) {
+    return candidate.with(
+        new FaultPlan(
+            candidate.plan().steps().stream().map(step -> sites.aim(step, random)).toList()));
+  }
+
+  /**
+   * Returns the new build's sites for each failpoint whose site has moved, by the id of its step.
+   */
+  Map<String, List<SitePattern>> movedFailpoints() {
+    Map<String, List<SitePattern>> moved = successors();
+    plan.steps()
+        .forEach(step -> site(step).ifPresent(site -> moved.remove(step.id(), List.of(site))));
+    return moved;
+  }
+
+  private Map<String, List<SitePattern>> successors() {
+    Map<String, List<SitePattern>> all = new LinkedHashMap<>();
+    plan.steps()
+        .forEach(step -> site(step).ifPresent(site -> all.put(step.id(), sites.successors(site))));
+    return all;
+  }
+
+  private static Optional<SitePattern> site(FaultStep step) {
+    return Optional.ofNullable(step.fault().failpoint()).map(Failpoint::site);
+  }
+
+  /** Counts the runs so far. */
+  FailureRates rates(boolean hasOldBuild) {
+    Tally old = Tally.EMPTY;
+    for (Observed run : before) {
+      old = plus(old, run, verdict(run, step -> true));
+    }
+    Map<SitePattern, Integer> passesBySite = new LinkedHashMap<>();
+    movedFailpoints()
+        .forEach((id, moved) -> {
+          if (triggers.stream().allMatch(trigger -> trigger.contains(id))) {
+            moved.forEach(site -> passesBySite.put(site, 0));
+          }
+        });
+    Map<String, List<SitePattern>> successors = successors();
+    Tally changed = Tally.EMPTY;
+    Optional<String> lastReason = Optional.empty();
+    for (Observed run : after) {
+      Verdict verdict =
+          verdict(
+              run,
+              step ->
+                  site(step).stream()
+                      .allMatch(successors.getOrDefault(step.id(), List.of())::contains));
+      changed = plus(changed, run, verdict);
+      if (verdict instanceof Verdict.Unknown(String reason)) {
+        lastReason = Optional.of(reason);
+      } else if (verdict instanceof Verdict.Valid) {
+        run.effective().stream()
+            .flatMap(step -> site(step).stream())
+            .forEach(site -> passesBySite.computeIfPresent(site, (unused, passes) -> passes + 1));
+      }
+    }
+    return new FailureRates(
+        hasOldBuild ? Optional.of(old) : Optional.empty(), changed, passesBySite, lastReason);
+  }
+
+  private Tally plus(Tally tally, Observed run, Verdict verdict) {
+    return tally.plus(run.kinds().stream().anyMatch(finding::resembles), verdict, run.kinds());
+  }
+
+  /** Returns the run's verdict, or UNKNOWN if it is VALID but lacks a part of every trigger. */
+  private Verdict verdict(Observed run, Predicate<FaultStep> isOnTarget) {
+    List<String> effective =
+        run.effective().stream().filter(isOnTarget).map(FaultStep::id).toList();
+    List<String> missing =
+        triggers.stream()
+            .map(trigger -> trigger.stream().filter(id -> !effective.contains(id)).toList())
+            .min(Comparator.comparingInt(List::size))
+            .orElse(List.of());
+    return missing.isEmpty() || !(run.verdict() instanceof Verdict.Valid)
+        ? run.verdict()
+        : Verdict.unknown(
+            "fault %s preceded the old build's failure, but did not take effect"
+                .formatted(missing.getFirst()));
+  }
+}

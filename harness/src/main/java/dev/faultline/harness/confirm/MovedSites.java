@@ -1,0 +1,124 @@
+package dev.faultline.harness.confirm;
+
+import com.google.common.collect.Sets;
+import dev.faultline.harness.simulation.sites.CallSite;
+import dev.faultline.harness.simulation.sites.SiteCount;
+import dev.faultline.harness.simulation.sites.StackFrame;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.SiteCall;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.plan.FaultStep;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BinaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.stream.Collectors;
+
+/**
+ * Follows call sites from the old build to the new one, in which functions or files may have other
+ * names.
+ *
+ * <p>A site that only the new build reaches replaces the most similar of those that only the old
+ * build reaches. The answers can change as further runs reach further sites.
+ */
+final class MovedSites {
+
+  private final Map<SitePattern, SiteCount> before = new LinkedHashMap<>();
+  private final Map<SitePattern, SiteCount> after = new LinkedHashMap<>();
+
+  /** Adds the sites that a run of the new or the old build reached. */
+  void add(List<SiteCount> sites, boolean isNew) {
+    for (SiteCount each : sites) {
+      (isNew ? after : before)
+          .merge(
+              each.site().name(),
+              each,
+              BinaryOperator.maxBy(Comparator.comparingLong(SiteCount::total)));
+    }
+  }
+
+  /** Returns the patterns that stand for {@code pattern} in the new build. Never empty. */
+  List<SitePattern> successors(SitePattern pattern) {
+    List<CallSite> vanished = onlyIn(before, after, pattern.call());
+    List<SitePattern> successors = new ArrayList<>();
+    for (CallSite added : onlyIn(after, before, pattern.call())) {
+      double best = vanished.stream().mapToDouble(old -> similarity(old, added)).max().orElse(0);
+      if (best > 0
+          && !added.matches(pattern)
+          && vanished.stream()
+              .anyMatch(old -> similarity(old, added) >= best && old.matches(pattern))) {
+        successors.add(added.name());
+      }
+    }
+    if (successors.isEmpty()
+        || after.values().stream().anyMatch(each -> each.site().matches(pattern))) {
+      successors.add(pattern);
+    }
+    return successors;
+  }
+
+  /** Returns {@code step} with its failpoint, if any, at a random one of its successors. */
+  FaultStep aim(FaultStep step, RandomGenerator random) {
+    Fault fault = step.fault();
+    Failpoint failpoint = fault.failpoint();
+    if (failpoint == null) {
+      return step;
+    }
+    List<SitePattern> successors = successors(failpoint.site());
+    SitePattern site = successors.get(random.nextInt(successors.size()));
+    if (site.equals(failpoint.site())) {
+      return step;
+    }
+    // The calls of one site may now be spread over several.
+    long calls = Collections.max(Objects.requireNonNull(after.get(site)).calls().values());
+    Failpoint moved =
+        new Failpoint(
+            failpoint.action(),
+            failpoint.timing(),
+            site,
+            Math.clamp(calls, 1, failpoint.call()),
+            failpoint.isOptional());
+    Fault aimed =
+        new Fault(
+            fault.kind(),
+            fault.variant(),
+            fault.nodes(),
+            fault.state(),
+            fault.clock(),
+            fault.target(),
+            fault.exchange(),
+            moved);
+    return new FaultStep(step.id(), step.trigger(), step.duration(), aimed, step.until());
+  }
+
+  private static List<CallSite> onlyIn(
+      Map<SitePattern, SiteCount> build, Map<SitePattern, SiteCount> other, SiteCall call) {
+    return build.values().stream()
+        .map(SiteCount::site)
+        .filter(site -> site.name().call() == call && !other.containsKey(site.name()))
+        .toList();
+  }
+
+  /** Returns the Jaccard index of the functions on the two stacks, plus 1 for the same target. */
+  private static double similarity(CallSite one, CallSite other) {
+    Set<String> first = functions(one);
+    Set<String> second = functions(other);
+    return (double) Sets.intersection(first, second).size()
+            / Math.max(1, Sets.union(first, second).size())
+        + (one.name().target().equals(other.name().target()) ? 1 : 0);
+  }
+
+  private static Set<String> functions(CallSite site) {
+    return site.ownFrames().stream()
+        .map(StackFrame::function)
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+}

@@ -1,0 +1,139 @@
+package dev.faultline.harness.vary;
+
+import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.run.KeptRun;
+import dev.faultline.harness.run.Run;
+import dev.faultline.harness.run.RunListener;
+import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.RunRequest;
+import dev.faultline.harness.run.RunSeries;
+import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.run.SimulatedRun;
+import dev.faultline.harness.story.NodeStory;
+import dev.faultline.results.ExitCode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
+
+/**
+ * Executes the runs of experiments.
+ *
+ * <p>Real runs cannot be repeated, and simulations of unmodified programs are too slow to repeat
+ * after the time limit. Both therefore write a directory, which is deleted unless the experiment
+ * keeps the run. An in-process simulation is repeated when it is to be stored.
+ */
+public final class ExperimentRunner {
+
+  private final Optional<Path> out;
+  private final CompletableFuture<?> end;
+  private final RunSeries series = new RunSeries();
+
+  /**
+   * Creates a runner.
+   *
+   * @param out the parent of run directories; may be empty if all runs are simulated, and none is
+   *     stored
+   * @param end abandons the run in progress, and ends every experiment, when it completes
+   */
+  public ExperimentRunner(Optional<Path> out, CompletableFuture<?> end) {
+    this.out = out;
+    this.end = end;
+    var unused = end.thenRun(series::interrupt);
+  }
+
+  /** Runs {@code experiment}, and returns whether it was completed in time. */
+  public <V extends Variation> boolean run(Experiment<V> experiment)
+      throws IOException, EnvironmentException {
+    for (Optional<V> next = experiment.next(); next.isPresent(); next = experiment.next()) {
+      if (end.isDone()) {
+        return false;
+      }
+      V variation = next.get();
+      Path logs = Files.createTempDirectory("faultline-logs");
+      try {
+        Optional<RunOutcome> outcome =
+            execute(
+                variation,
+                logs,
+                run ->
+                    run.verdict() instanceof Verdict.Invalid && experiment.keeps(variation, run));
+        if (outcome.isEmpty()) {
+          return false;
+        }
+        experiment.record(variation, outcome.get());
+      } catch (EnvironmentException e) {
+        if (end.isDone()) {
+          return false; // The nodes were interrupted while they started.
+        }
+        experiment.recordError(variation, e);
+      } finally {
+        FileTree.delete(logs);
+      }
+    }
+    return true;
+  }
+
+  /** Returns empty if the run was abandoned. */
+  private Optional<RunOutcome> execute(Variation variation, Path logs, Predicate<RunOutcome> keeps)
+      throws IOException, EnvironmentException {
+    Candidate candidate = variation.nextRun();
+    try (RunSetup setup = candidate.prepare(out.orElse(Path.of("")))) {
+      RunRequest request = setup.request();
+      if (request.simulator().isEmpty()) {
+        return runOnCluster(candidate, request, keeps);
+      }
+      if (request.simulatesPrograms() && out.isPresent()) {
+        return simulateInDirectory(candidate, request, keeps);
+      }
+      return SimulatedRun.of(request.with(variation.watch()), logs, end)
+          .map(run ->
+              RunOutcome.of(candidate, run, out.isEmpty() ? Optional.of(logs) : Optional.empty()));
+    }
+  }
+
+  private Optional<RunOutcome> runOnCluster(
+      Candidate candidate, RunRequest request, Predicate<RunOutcome> keeps)
+      throws IOException, EnvironmentException {
+    RunReport report = series.execute(new Run(request, RunListener.SILENT));
+    RunOutcome outcome = RunOutcome.of(candidate, report);
+    if (keeps.test(outcome)) {
+      return Optional.of(outcome.storedAs(report, new NodeStory()));
+    }
+    FileTree.delete(report.directory().path());
+    return report.exitCode() == ExitCode.INTERRUPTED ? Optional.empty() : Optional.of(outcome);
+  }
+
+  private Optional<RunOutcome> simulateInDirectory(
+      Candidate candidate, RunRequest request, Predicate<RunOutcome> keeps)
+      throws IOException, EnvironmentException {
+    NodeStory nodes = new NodeStory();
+    KeptRun kept = new KeptRun(request.with(nodes));
+    try {
+      return kept.carryOut(end, run -> keeps.test(RunOutcome.of(candidate, run, Optional.empty())))
+          .map(run -> RunOutcome.of(candidate, run, Optional.empty()))
+          .map(run -> kept.report().map(report -> run.storedAs(report, nodes)).orElse(run));
+    } finally {
+      if (kept.report().isEmpty() && kept.directory().isPresent()) {
+        FileTree.delete(kept.directory().get());
+      }
+    }
+  }
+
+  /** Stores a run that an experiment has kept, and makes it the latest. */
+  public RunOutcome.Stored store(RunOutcome outcome) throws IOException, EnvironmentException {
+    if (outcome.stored().isPresent()) {
+      outcome.stored().get().report().directory().makeLatest();
+      return outcome.stored().get();
+    }
+    NodeStory nodes = new NodeStory();
+    try (RunSetup setup = outcome.candidate().prepare(out.orElseThrow())) {
+      return new RunOutcome.Stored(
+          new Run(setup.request().with(nodes), RunListener.SILENT).execute(), nodes);
+    }
+  }
+}

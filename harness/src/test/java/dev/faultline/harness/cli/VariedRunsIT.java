@@ -1,0 +1,119 @@
+package dev.faultline.harness.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.google.common.io.MoreFiles;
+import dev.faultline.results.RunDirectory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Minimizes the lost write of a one-node C server, and confirms or refutes changes to it. */
+@Tag("nightly")
+class VariedRunsIT {
+
+  @TempDir Path directory;
+
+  @BeforeEach
+  void copyTheServer() throws IOException {
+    assumeTrue(Runtime.version().feature() >= 25, "the simulator requires Java 25");
+    assumeTrue(
+        System.getProperty("os.name").equals("Linux")
+            && System.getProperty("os.arch").equals("amd64"),
+        "the simulator requires Linux on x86-64");
+    for (String name : List.of("kv.c", "kv.yaml")) {
+      Files.copy(Path.of("src/test/resources/confirm", name), directory.resolve(name));
+    }
+  }
+
+  @Test
+  void renamingAFunctionIsNoFix() throws Exception {
+    findTheBug("", 30);
+
+    JsonNode result = confirm("-Dsave=persist", 4, 1);
+
+    assertThat(result.get("reason").asString()).startsWith("Not fixed");
+    assertThat(result.at("/newBuild/inconclusive").asInt()).isPositive();
+    assertThat(latest().planJson()).content().contains("persist");
+  }
+
+  @Test
+  void aBugOfBothBuildsIsNotBlamedOnTheNewOne() throws Exception {
+    findTheBug("-DMAX_REQUESTS=30", 30);
+    Path original = latest().path();
+
+    JsonNode result = confirm("-DMAX_REQUESTS=30 -DATOMIC", 5, 2);
+
+    assertThat(result.at("/newBuild/violations").propertyNames())
+        .isNotEmpty()
+        .isSubsetOf(result.at("/oldBuild/violations").propertyNames());
+    assertThat(latest().path()).isEqualTo(original);
+  }
+
+  @Test
+  void theMinimizedRunKeepsItsOneNodeAndTestsAFixThatMovesTheCall() throws Exception {
+    findTheBug("", 60);
+
+    JsonNode smallest = faultline(1, "shrink latest --time-limit=12s");
+
+    assertThat(smallest.get("nodes")).hasSize(1);
+    assertThat(latest().planJson()).content().contains("failpoint");
+    assertThat(MoreFiles.listFiles(directory.resolve("results/runs")))
+        .as("two runs and the link")
+        .hasSize(3);
+    JsonNode result = confirm("-Dsave=persist -DATOMIC", 10, 2);
+    assertThat(result.at("/newBuild/passed").asInt()).isPositive();
+  }
+
+  private void findTheBug(String flags, int rate) throws Exception {
+    compile("kv " + flags);
+    faultline(
+        1,
+        "run --system=kv.yaml --cluster=simulated --without=power-loss --seed=1 --recovery=1s --rate="
+            + rate,
+        "--failpoint=crash after create:*:save call 4 for 200ms optional");
+  }
+
+  private JsonNode confirm(String flags, int runs, int status) throws Exception {
+    compile("changed " + flags);
+    return faultline(status, "confirm latest --program=./changed --runs=" + runs);
+  }
+
+  private RunDirectory latest() {
+    return RunDirectory.open(directory.resolve("results/runs/latest"));
+  }
+
+  private void compile(String outputAndFlags) throws Exception {
+    execute(0, List.of(("cc kv.c -o " + outputAndFlags).split(" ")));
+  }
+
+  private JsonNode faultline(int status, String words, String... more) throws Exception {
+    List<String> command = new ArrayList<>(HarnessProcess.JVM);
+    command.addAll(List.of((words + " --json").split(" ")));
+    command.addAll(List.of(more));
+    String out = execute(status, command);
+    return JsonMapper.shared().readTree(out.substring(out.indexOf('{'))); // The JVM may warn first.
+  }
+
+  private String execute(int status, List<String> command) throws Exception {
+    Path err = directory.resolve("stderr");
+    Process process =
+        new ProcessBuilder(command)
+            .directory(directory.toFile())
+            .redirectError(err.toFile())
+            .start();
+    String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as("%s%s", out, Files.readString(err)).isEqualTo(status);
+    return out;
+  }
+}
