@@ -13,9 +13,9 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -30,8 +30,8 @@ public final class BuildFingerprint {
 
   /** Returns a checksum of what {@code scenarios} would execute now. May contact Docker. */
   public static String of(Collection<Scenario> scenarios) throws IOException {
-    SortedSet<String> checksums = new TreeSet<>();
-    SortedSet<Path> files = new TreeSet<>();
+    NavigableSet<String> checksums = new TreeSet<>();
+    NavigableSet<Path> files = new TreeSet<>();
     Splitter.on(File.pathSeparatorChar)
         .splitToStream(System.getProperty("java.class.path"))
         .map(Path::of)
