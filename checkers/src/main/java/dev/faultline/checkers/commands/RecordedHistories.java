@@ -14,7 +14,6 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
-import dev.faultline.checkers.linearizability.operations.Wording;
 import dev.faultline.checkers.logs.LogFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -262,8 +261,8 @@ final class RecordedHistories {
             isKnown ? witness.at(last) : "?",
             witness.client(invocation),
             (history.f(invocation) + " " + witness.key(invocation)).strip(),
-            argument instanceof Json.Null ? "" : " " + Wording.text(argument),
-            hasResult ? " → " + Wording.text(history.value(last)) : "",
+            argument instanceof Json.Null ? "" : " " + JsonWriter.toString(argument),
+            hasResult ? " → " + JsonWriter.toString(history.value(last)) : "",
             isOk ? "ok" : isKnown ? "failed" : "unknown",
             Objects.equals(violation.impossibleEvent(), last) ? " <- impossible result" : "");
   }
