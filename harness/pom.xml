@@ -214,7 +214,6 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <silent>true</silent>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.basedir}/target/dist/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>

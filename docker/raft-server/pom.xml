@@ -164,7 +164,6 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <silent>true</silent>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/image/lib</outputDirectory>
             </configuration>

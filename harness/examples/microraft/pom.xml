@@ -93,7 +93,6 @@
               <goal>copy-dependencies</goal>
             </goals>
             <configuration>
-              <silent>true</silent>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.basedir}/target/plugin</outputDirectory>
             </configuration>
