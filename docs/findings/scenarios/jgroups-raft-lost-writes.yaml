@@ -1,4 +1,5 @@
-# f1 makes n3 the oldest member, and so the likely leader. From 8 s it is alone, and the others restart without it.
+# From 8 s, n3 is alone, and the others restart without it. The bug needs n3 to be the leader then. f1 makes it the
+# oldest member, but the seed still decides the election.
 # The first pattern is a write that n3 acknowledges between 8.5 s and 10 s.
 #
 # expect history.ndjson: "time":(8[5-9]|9[0-9])[0-9]{8},.*"type":"ok","f":"write".*"node":"n3"
