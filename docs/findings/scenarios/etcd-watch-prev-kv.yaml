@@ -1,5 +1,5 @@
 # Every write commits to a slow disk while it holds the store's locks. New watches and the goroutine that delivers past
-# events wait for those locks, and then run at the same time. There is no compaction, which could remove previous values.
+# events wait for those locks, and then run at the same time. Compaction is off, as it removes previous values.
 #
 # expect results.json: Wrong previous value: .* was absent before revision
 name: etcd-watch-prev-kv

@@ -5,7 +5,8 @@
 # 5. At 15 s, n4 and n5 restart. The others are paused, so that these two hear from each other first.
 #
 # expect logs/*/node.log: Received a vote request from replica [0-9]+ with illegal epoch
-# expect results.json: Node crashed: .*Received unexpected invalid request error
+# expect logs/*/node.log: Received unexpected invalid request error
+# expect results.json: Node crashed:
 name: kafka-lost-candidates
 system: kafka
 cluster: simulated

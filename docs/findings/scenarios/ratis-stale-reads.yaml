@@ -1,5 +1,4 @@
 # The leader is partitioned four times. Writers time out and move to its successor, while readers stay with it.
-# A stale read is reported as a lost write if no client happens to read the newer value.
 #
 # expect results.json: (Stale read|Non-monotonic read|Lost write): client [0-9]+ read
 name: ratis-stale-reads

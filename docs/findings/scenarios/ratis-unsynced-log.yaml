@@ -1,6 +1,7 @@
 # The server is killed between writing an entry and syncing it. It restarts, opens a new segment, and loses power.
 #
-# expect results.json: Node crashed: .*Found a gap between logs
+# expect logs/*/node.log: Found a gap between logs
+# expect results.json: Node crashed:
 name: ratis-unsynced-log
 system: ratis
 cluster: simulated

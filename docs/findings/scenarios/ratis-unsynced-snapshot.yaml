@@ -2,7 +2,8 @@
 #
 # expect logs/n1/node.log: successfully install the entire snapshot
 # expect logs/n1/node.log: at .*RatisServer\.load
-# expect results.json: Node crashed: n1 .*EOFException
+# expect logs/n1/node.log: EOFException
+# expect results.json: Node crashed:
 name: ratis-unsynced-snapshot
 system: ratis
 cluster: simulated

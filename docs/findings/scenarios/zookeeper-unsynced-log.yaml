@@ -1,5 +1,5 @@
 # n1 is killed between writing a transaction and syncing it. The others are killed at their next write, which ends the
-# epoch. n1 restarts, opens a new log file, and loses power. Clients change keys often, so a missing write stays visible.
+# epoch. n1 restarts, opens a new log file, and loses power. Clients change keys often, so the gap stays visible.
 #
 # expect logs/n1/node.log: First digest mismatch on txn|Committed proposal cached out of order
 name: zookeeper-unsynced-log
