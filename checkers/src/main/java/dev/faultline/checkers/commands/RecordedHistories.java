@@ -43,6 +43,7 @@ final class RecordedHistories {
 
   private static final String NO_KEY = "";
   private static final int MAX_EVIDENCE = 100;
+  private static final int MAX_VALUE_LENGTH = 200;
 
   /** Files that are connected by shared keys. */
   private record Group(SortedMap<Path, History> files, Set<String> keys) {}
@@ -261,9 +262,14 @@ final class RecordedHistories {
             isKnown ? witness.at(last) : "?",
             witness.client(invocation),
             (history.f(invocation) + " " + witness.key(invocation)).strip(),
-            argument instanceof Json.Null ? "" : " " + JsonWriter.toString(argument),
-            hasResult ? " → " + JsonWriter.toString(history.value(last)) : "",
+            argument instanceof Json.Null ? "" : " " + abbreviate(argument),
+            hasResult ? " → " + abbreviate(history.value(last)) : "",
             isOk ? "ok" : isKnown ? "failed" : "unknown",
             Objects.equals(violation.impossibleEvent(), last) ? " <- impossible result" : "");
+  }
+
+  private static String abbreviate(Json value) {
+    String text = JsonWriter.toString(value);
+    return text.length() <= MAX_VALUE_LENGTH ? text : text.substring(0, MAX_VALUE_LENGTH) + "…";
   }
 }
