@@ -101,8 +101,8 @@
     <!-- Slow tests run only with -Dnightly, which .ci/run passes. -->
     <excludedGroups>nightly</excludedGroups>
 
-    <!-- Test classes share nothing. Most use one processor, or wait for clusters: two run side by side. -->
-    <forkCount>2</forkCount>
+    <!-- Modules already build in parallel, and the fast tests are too short to pay for warming up a second JVM. -->
+    <forkCount>1</forkCount>
 
     <!-- The flags of every Faultline JVM. The launcher and the node command repeat them. Java 21 ignores the last. -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
@@ -643,6 +643,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <forkCount>2</forkCount>
         <required.jdk>[25.0.3,)</required.jdk>
       </properties>
       <build>

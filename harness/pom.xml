@@ -16,6 +16,8 @@
   <description>Scenarios, the execution of runs, and the command line.</description>
 
   <properties>
+    <!-- No other module builds at the same time as this one. -->
+    <forkCount>2</forkCount>
     <!-- Those that take minutes are in the package cli: none of them begins when the others are done. -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
     <!-- Unit tests here simulate; those of real clusters are integration tests, and may be run once more. -->

@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks histories with known verdicts. {@link GoldenData} locates them. */
+@Tag("nightly")
 class KnownVerdictsTest {
 
   private static final Budget BUDGET = new Budget(Duration.ofSeconds(60), 512 << 20);

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A history in parts is judged like the whole. */
+@Tag("nightly")
 class LargeHistoryTest {
 
   private static final Budget BUDGET = new Budget(Duration.ofSeconds(20), 128 << 10);
@@ -48,7 +49,6 @@ class LargeHistoryTest {
   @TempDir Path directory;
 
   /** Whatever is wrong with a history, and wherever, is told in the same words. */
-  @Tag("nightly")
   @Test
   void isJudgedLikeTheWhole() throws IOException {
     Random random = new Random(1);
@@ -124,7 +124,6 @@ class LargeHistoryTest {
         .containsEntry("unknownKeys", Json.of(1));
   }
 
-  @Tag("nightly")
   @Test
   void whereverTheTimeEndsItSaysHowMuchIsLeft() throws IOException {
     Path file = write(manyKeys(300));
@@ -147,7 +146,6 @@ class LargeHistoryTest {
     assertThat(left.getLast()).isBetween(1, 600);
   }
 
-  @Tag("nightly")
   @Test
   void aHardPartTakesHalfOfTheTimeThatIsLeft() throws IOException {
     Script script = new Script();

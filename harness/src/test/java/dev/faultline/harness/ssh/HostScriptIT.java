@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests that {@code host.sh} changes only what its run created. Each test is a shell script with
  * its own processes, network and {@code /var/tmp}, and without the capability to set the clock.
  */
+@Tag("nightly")
 class HostScriptIT {
 
   private static final List<String> ISOLATED =
@@ -101,7 +102,6 @@ class HostScriptIT {
     }
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @CsvSource({
     "leave, $pid $start an-earlier-boot, alive",
@@ -295,7 +295,6 @@ class HostScriptIT {
   }
 
   /** Uses the real nft and ss. The node listens on port 12000, and another service on 5432. */
-  @Tag("nightly")
   @Test
   void partitionsAndHealingAffectOnlyTheNodesPorts() throws Exception {
     assumeInstalled("nft", "ss", "ip", "bash", "python3");

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Opens reports in a browser, from disk, and uses them. */
+@Tag("nightly")
 class RunPageIT {
 
   private static final String CLAIM = "k3: process 2 read 17, 14 ms after write 18";
@@ -114,7 +115,6 @@ class RunPageIT {
     assertThat(browser.text(".log li.end")).contains("write 18");
   }
 
-  @Tag("nightly")
   @Test
   void failedOperationsOfAValidRunAreNotRed() throws Exception {
     String failed =
@@ -249,7 +249,6 @@ class RunPageIT {
     assertThat(browser.text(".window .line")).contains(evil);
   }
 
-  @Tag("nightly")
   @Test
   void aHundredThousandOperationsScrollToTheEnd() {
     StringBuilder history = new StringBuilder();

@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Looks at both directions of single connections, which a round trip cannot tell apart. */
+@Tag("nightly")
 class LinkDirectionsTest {
 
   private static final int PATIENCE_MILLIS = 5000;
@@ -76,7 +77,6 @@ class LinkDirectionsTest {
     }
   }
 
-  @Tag("nightly")
   @Test
   void whereSendersDialACutLeavesTheWayBackOfTheOthersConnectionsAlone() throws IOException {
     try (WiredNodes nodes = new WiredNodes(false);
@@ -87,7 +87,6 @@ class LinkDirectionsTest {
     }
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @MethodSource("carriers")
   void latencyLiesOnOneDirectionOnly(boolean twoWay, Link dialledAs, boolean diallerSends)
@@ -147,7 +146,6 @@ class LinkDirectionsTest {
     }
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @MethodSource("carriers")
   void bandwidthAndSlicesHoldUpWhatIsLarge(boolean twoWay, Link dialledAs, boolean diallerSends)
@@ -170,7 +168,6 @@ class LinkDirectionsTest {
     }
   }
 
-  @Tag("nightly")
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void everyFaultIsPutOnAndTakenOff(boolean twoWay) throws IOException {
@@ -208,7 +205,6 @@ class LinkDirectionsTest {
   }
 
   /** There the lower case of I has no dot, and the client of Toxiproxy writes and reads it so. */
-  @Tag("nightly")
   @Test
   void everyFaultIsPutOnAndTakenOffInTurkey() throws IOException {
     Locale before = Locale.getDefault();

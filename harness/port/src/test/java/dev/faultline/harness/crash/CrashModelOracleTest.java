@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks the undo logs against oracles that keep every state of the files, on random programs. */
+@Tag("nightly")
 class CrashModelOracleTest {
 
   private static final int SEEDS = Integer.getInteger("crash.seeds", 300);
@@ -150,7 +151,6 @@ class CrashModelOracleTest {
    * Adds mappings, syncs of ranges, overlapping syncs and failed syncs. The oracle knows for each
    * sector all values that it has had since the start of the last sync that covered it.
    */
-  @Tag("nightly")
   @ParameterizedTest
   @EnumSource
   void noSyncedSectorIsLostAndNoValueIsInvented(WritebackOrder order) throws IOException {
@@ -286,7 +286,6 @@ class CrashModelOracleTest {
    * The oracle identifies files by their contents and directories by their inode numbers, whereas
    * the model follows their names.
    */
-  @Tag("nightly")
   @Test
   void theNamesReturnToAStateSinceTheLastChangeThatWasSynced() throws IOException {
     for (long seed = 0; seed < SEEDS; seed++) {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that are hit when they have just reached a rare moment, or have just been elected. */
+@Tag("nightly")
 class TargetedFaultsTest {
 
   private static final List<String> NODES = List.of("n1", "n2", "n3");
@@ -79,7 +80,6 @@ class TargetedFaultsTest {
     assertThat(cluster.moments()).containsKey(REPLACED);
   }
 
-  @Tag("nightly")
   @Test
   void nothingHappensIfTheFaultIsDisabled() {
     SimulatedCluster cluster = cluster(0);
@@ -87,7 +87,6 @@ class TargetedFaultsTest {
     assertThat(cluster.moments()).doesNotContainKey(REPLACED);
   }
 
-  @Tag("nightly")
   @Test
   void allIsWellSoonAfterFaultsEnd() {
     SimulatedCluster cluster = cluster(1);
