@@ -103,6 +103,8 @@
 
     <!-- Modules already build in parallel, and the fast tests are too short to pay for warming up a second JVM. -->
     <forkCount>1</forkCount>
+    <!-- For modules whose tests mostly wait for sockets and processes. -->
+    <waiting.forks>2</waiting.forks>
 
     <!-- The flags of every Faultline JVM. The launcher and the node command repeat them. Java 21 ignores the last. -->
     <jvm.flags>-XX:+IgnoreUnrecognizedVMOptions --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
@@ -644,6 +646,7 @@
       <properties>
         <excludedGroups/>
         <forkCount>2</forkCount>
+        <waiting.forks>4</waiting.forks>
         <required.jdk>[25.0.3,)</required.jdk>
       </properties>
       <build>

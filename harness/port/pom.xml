@@ -17,7 +17,7 @@
 
   <properties>
     <!-- These tests spend most of their time waiting on sockets, so run several JVMs in parallel. -->
-    <forkCount>4</forkCount>
+    <forkCount>${waiting.forks}</forkCount>
   </properties>
 
   <dependencies>
