@@ -36,6 +36,7 @@
       <excludes>
         <exclude>harness/systems/**/*.sh</exclude>
         <exclude>harness/systems/*/bin/*</exclude>
+        <exclude>docs/findings/replay</exclude>
       </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
@@ -48,6 +49,7 @@
         <include>harness/examples/*/*.py</include>
         <include>harness/systems/**/*.sh</include>
         <include>harness/systems/*/bin/*</include>
+        <include>docs/findings/replay</include>
       </includes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
