@@ -194,6 +194,12 @@ final class ConfirmCommand extends FaultlineCommand {
     changes.compute(ClusterSettings.PLUGIN, (key, none) -> plugin);
     changes.compute(ClusterSettings.ARGUMENTS, (key, none) -> arguments);
     changes.compute(ClusterSettings.DEVIATION, (key, none) -> deviation);
+    if (program != null
+        || image != null
+        || system != null) { // The run's own would be the old build.
+      changes.putIfAbsent(ClusterSettings.PROGRAM, "");
+      changes.putIfAbsent(ClusterSettings.IMAGE, "");
+    }
     return changes;
   }
 

@@ -195,7 +195,9 @@ final class HuntCommand extends FaultlineCommand {
     boolean unmodified = RunSetup.askSimulator(common, Simulator::runsPrograms);
     boolean needsPatchedJvm = PatchedJvmCommand.isNeededFor(common);
     if (beside != null) {
-      Scenario other = Scenario.resolve(given.with(ClusterSettings.SYSTEM, beside));
+      Scenario other =
+          Scenario.resolve(
+              given.with(ClusterSettings.SYSTEM, beside).without(ClusterSettings.PROGRAM));
       needsPatchedJvm |= PatchedJvmCommand.isNeededFor(other);
       if (!RunSetup.askSimulator(other, Simulator::runsPrograms) || !unmodified) {
         throw mistake(

@@ -363,6 +363,7 @@ public final class Hunt {
     }
     SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(run.drawn());
     options.put(ClusterSettings.SYSTEM, beside.get());
+    options.put(ClusterSettings.PROGRAM, ""); // --program names the hunted build.
     Optional<HuntedRun> sameSeed = makeAfresh(run.number(), options, common);
     if (sameSeed.isEmpty()) {
       return Optional.empty();
@@ -386,7 +387,7 @@ public final class Hunt {
       return new Confirmation(FindingKind.parse(run.kind()), nearby, Optional.empty(), end)
           .compare(
               Optional.of(hunted),
-              hunted.with(ClusterSettings.SYSTEM, baseline),
+              hunted.with(ClusterSettings.SYSTEM, baseline).without(ClusterSettings.PROGRAM),
               BASELINE_RUNS,
               unused -> {})
           .describeBaseline(baseline);
