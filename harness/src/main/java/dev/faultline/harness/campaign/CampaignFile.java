@@ -60,7 +60,7 @@ public record CampaignFile(
    *     alone
    * @param axes the choices for each key that has a list of values, in file order
    * @param seeds the seed for each run of a combination; empty for a generated seed
-   * @param optional whether a configuration that cannot run here is skipped instead of refused
+   * @param optional whether its container runs are skipped if the engine or an image is missing
    */
   record Part(
       String where,

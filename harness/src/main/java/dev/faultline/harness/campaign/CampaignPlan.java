@@ -76,6 +76,7 @@ public final class CampaignPlan {
   /** The reason for which the campaign is refused if every configuration is skipped. */
   private @Nullable UserError firstRefusal;
 
+  private final Map<String, List<ContainerImage>> optionalImages = new LinkedHashMap<>();
   private final Set<String> fixedSeeds = new LinkedHashSet<>();
 
   /** The position of each configuration in its matrix entry, by name. */
@@ -128,6 +129,7 @@ public final class CampaignPlan {
     for (Part part : file.parts()) {
       plan.add(part, file.name());
     }
+    plan.skipUnavailableContainers();
     plan.inspectImages();
     plan.cells.sort(
         Comparator.comparingInt(Cell::repetition)
@@ -230,17 +232,26 @@ public final class CampaignPlan {
                   .formatted(stronger.get(ClusterSettings.DEVIATION))));
       return;
     }
-    try {
-      validate(scenario, part.optional());
+    // An image or an upgrade that the user asked for must be tested.
+    boolean isOptional =
+        part.optional()
+            && scenario.cluster().kind() == ClusterKind.DOCKER
+            && !overrides.containsKey(ClusterSettings.IMAGE)
+            && scenario.upgrade().target().isEmpty();
+    if (isOptional
+        && RunSetup.ask(scenario, system -> system.image(scenario.cluster().options()).isEmpty())) {
+      String reason = "the system has no container image";
+      skip(place, reason, new UserError(part.where(), reason));
+      return;
+    }
+    // Validate up front, so that a mistake does not surface only after hours.
+    try (RunSetup setup = RunSetup.of(scenario)) {
+      if (isOptional) {
+        optionalImages.put(place, setup.request().images());
+      }
     } catch (UserError e) {
-      // The build on the command line is tested wherever it can run, but an upgrade must take
-      // place.
-      boolean lacksBuild = e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty();
-      if (part.optional() || lacksBuild) {
-        skip(
-            place,
-            e.getCause() instanceof EnvironmentException missing ? missing.what() : e.what(),
-            e);
+      if (e instanceof UnusedBuildError && scenario.upgrade().target().isEmpty()) {
+        skip(place, e.what(), e);
         return;
       }
       throw scenario.places().containsValue(e.where())
@@ -312,22 +323,24 @@ public final class CampaignPlan {
                 system.deviations().stream().anyMatch(bug -> bug.name().equals(deviation.get())));
   }
 
-  /**
-   * Validates a configuration up front, so that a mistake does not surface only after hours. An
-   * optional one also needs its container engine and its images, which are not pulled for it.
-   */
-  private static void validate(Scenario scenario, boolean isOptional) {
-    try (RunSetup setup = RunSetup.of(scenario)) {
-      for (ContainerImage image : setup.request().images()) {
-        if (isOptional && !Engine.connect().hasOrCanBuild(image)) {
-          throw new EnvironmentException(
-              "the container engine does not have the image " + image.reference(),
-              "Build or pull it.");
+  /** Skips the optional configurations whose engine or images are missing. Pulls nothing. */
+  private void skipUnavailableContainers() {
+    optionalImages.forEach((place, images) -> {
+      try {
+        Engine engine = Engine.connect();
+        for (ContainerImage image : images) {
+          if (!engine.hasOrCanBuild(image)) {
+            throw new EnvironmentException(
+                "the container engine does not have the image " + image.reference(),
+                "Build or pull it.");
+          }
         }
+      } catch (EnvironmentException e) {
+        cells.removeIf(cell -> cell.place().equals(place));
+        provisional.remove(place);
+        skip(place, e.what(), new UserError(e));
       }
-    } catch (EnvironmentException e) {
-      throw new UserError(e);
-    }
+    });
   }
 
   /** Returns the explicitly given options in their stored spelling, with absolute paths. */

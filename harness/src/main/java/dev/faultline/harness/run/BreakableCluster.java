@@ -178,7 +178,9 @@ record BreakableCluster(
     if (cluster.kind() == ClusterKind.DOCKER && system.image(cluster.options()).isEmpty()) {
       throw new UserError(
           "cluster",
-          "no container image is defined for " + system.name() + "; specify one with --image");
+          "no container image is defined for "
+              + system.name()
+              + "; its system file needs 'image', which --image can then replace");
     }
     if (cluster.kind() == ClusterKind.SSH && cluster.hosts().hosts().isEmpty()) {
       throw new UserError(

@@ -76,16 +76,25 @@ class UntestedBuildTest {
 
   @Test
   void anOptionalEntryThatCannotRunIsNamedInTheResult() throws IOException {
-    String matrix = "matrix: [{name: plain}, {name: secure, tls: true, optional: %s}]";
-    assertThat(campaign(SMALL + matrix.formatted(false), "").status()).isEqualTo(254);
+    Path system =
+        Files.writeString(
+            directory.resolve("db.yaml"),
+            "name: db\nprogram: sh\narguments: []\npeers: direct\nports: {client: 80}\n");
+    String matrix = "matrix: [{name: plain}, {name: extra, cluster: docker, optional: true, %s}]";
+    String withoutImage = SMALL + matrix.formatted("system: " + system);
+    assertThat(campaign(withoutImage.replace("true", "false"), "").status()).isEqualTo(254);
+    assertThat(campaign(withoutImage, "--image=db:2").err())
+        .containsIgnoringWhitespaces("needs 'image'");
+    assertThat(campaign(SMALL + matrix.formatted("faults: 'disk:typo'"), "").status())
+        .isEqualTo(254);
 
-    Ran ran = campaign(SMALL + matrix.formatted(true), "");
+    Ran ran = campaign(withoutImage, "");
 
     assertThat(ran.status()).as(ran.err()).isZero();
-    assertThat(ran.out()).containsPattern("skipped +configuration secure");
+    assertThat(ran.out()).containsPattern("skipped +configuration extra");
     assertThat(last().directory().summaryMarkdown())
         .content()
-        .contains("Skipped configuration secure");
+        .contains("Skipped configuration extra");
   }
 
   @Test

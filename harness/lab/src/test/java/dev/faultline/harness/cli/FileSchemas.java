@@ -43,7 +43,7 @@ final class FileSchemas {
           "default": 1
         },
         "matrix": {
-          "description": "Scenario keys with a list of values each; every combination is run. It may also be a list of such mappings, each of which may have a `name`, `seeds`, and `optional: true` to skip it where it cannot run.",
+          "description": "Scenario keys with a list of values each; every combination is run. It may also be a list of such mappings, each of which may have a `name`, `seeds`, and `optional: true` to skip its container runs without an engine or image.",
           "anyOf": [{"$ref": "#/definitions/part"}, {"type": "array", "items": {"$ref": "#/definitions/part"}}]
         }
       }
