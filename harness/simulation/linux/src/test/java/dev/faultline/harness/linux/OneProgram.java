@@ -167,6 +167,7 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
       }
       disk.close();
       String output = Files.readString(log);
+      directories.close(); // Also removes directories that the program has made inaccessible.
       FileTree.delete(ours);
       return new OneProgram(
           output,
