@@ -142,9 +142,12 @@ final class CampaignCommand extends FaultlineCommand {
             .map(text -> read("--seed", text, Seed::parse))
             .or(file::seed);
     Seed seed = givenSeed.orElseGet(Seed::fresh);
+    // Planning may contact Docker, so all options are read before it.
+    Shard part = shard.read(this);
+    Duration most = time == null ? null : read("--time-limit", time, HumanDuration::parse);
     CampaignPlan.Planned plan = CampaignPlan.of(file, overrides, seed);
     plan.skipped().forEach(group -> screen.note("skipped " + group));
-    Campaign planned = schedule(file, plan, seed, screen).accepting(accepted.reasons());
+    Campaign planned = schedule(file, plan, seed, part, most, screen).accepting(accepted.reasons());
     Optional<Kept> unfinished =
         resume
             ? Resumption.find(planned, givenSeed.isPresent(), output.out, screen::note)
@@ -205,10 +208,13 @@ final class CampaignCommand extends FaultlineCommand {
 
   /** Fits the planned runs into the time limit, and warns if it cannot suffice. */
   private Campaign schedule(
-      CampaignFile file, CampaignPlan.Planned plan, Seed seed, RunOutput screen)
+      CampaignFile file,
+      CampaignPlan.Planned plan,
+      Seed seed,
+      Shard part,
+      @Nullable Duration most,
+      RunOutput screen)
       throws IOException {
-    Shard part = shard.read(this);
-    Duration most = time == null ? null : read("--time-limit", time, HumanDuration::parse);
 
     List<Cell> cells = plan.cells();
     Optional<Duration> budget = file.time();

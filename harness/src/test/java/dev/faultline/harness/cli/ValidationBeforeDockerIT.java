@@ -87,7 +87,7 @@ class ValidationBeforeDockerIT {
 
   /** The Docker client reads its address from the environment, so this needs another JVM. */
   private String runAll(String dockerHost) throws IOException, InterruptedException {
-    List<String> command = new ArrayList<>(HarnessProcess.JVM.subList(0, 5));
+    List<String> command = new ArrayList<>(HarnessProcess.JVM.subList(0, 6));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Commands.class.getName()));
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true);
