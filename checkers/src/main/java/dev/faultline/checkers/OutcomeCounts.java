@@ -66,7 +66,12 @@ public record OutcomeCounts(long ok, long fail, long info) {
 
   /** Returns whether the event at {@code index} belongs to a client's write. */
   public static boolean isWrite(History history, int index) {
-    return history.process(index) >= 0 && WRITES.contains(history.f(index));
+    return history.process(index) >= 0 && isWrite(history.f(index));
+  }
+
+  /** Returns whether operations named {@code function} count as writes. */
+  public static boolean isWrite(String function) {
+    return WRITES.contains(function);
   }
 
   /** Counts the outcomes for each function, in order of first appearance. */

@@ -22,7 +22,7 @@ final class EarlierReasons {
       """
       operations ok *  unknown\s
         operations ok $1  info\s
-      succeeded at a target rate of * per second, which is too few to find bugs
+      succeeded before healing, at a target rate of * per second, which is too few to find bugs
         succeeded, where $1 a second were planned: too few to find a bug
       recovery was not checked, because a node crashed or an invariant was violated
         recovery was not awaited, because a node had ended unasked

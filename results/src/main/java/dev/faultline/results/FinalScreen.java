@@ -133,12 +133,15 @@ final class FinalScreen {
                 .map(FinalScreen::reason)
                 .findFirst()
                 .orElse("no reason was given");
-    return run.harness().starved() && !FullDisk.isIn(reason)
-        ? reason + "; the machine was overloaded (" + schedulingLag() + ")"
+    return run.harness().overloaded() && !FullDisk.isIn(reason)
+        ? reason + "; the machine was overloaded (" + signOfOverload() + ")"
         : reason;
   }
 
-  private String schedulingLag() {
+  private String signOfOverload() {
+    if (!run.harness().starved()) {
+      return run.harness().tasksPerProcessor() + " runnable tasks per CPU";
+    }
     return "scheduling lag of up to "
         + ScreenText.unbroken(NumberText.duration(run.harness().loopLatenessMaxNanos()));
   }
@@ -301,11 +304,11 @@ final class FinalScreen {
 
   /** The headline of an UNKNOWN run already mentions an overloaded machine. */
   private void overload() {
-    if (run.harness().starved() && !run.verdict().equals("UNKNOWN")) {
+    if (run.harness().overloaded() && !run.verdict().equals("UNKNOWN")) {
       screen.text(
           "machine",
           "overloaded at times ("
-              + schedulingLag()
+              + signOfOverload()
               + "). This can cause slow responses and slow recovery, but not wrong results.");
     }
   }

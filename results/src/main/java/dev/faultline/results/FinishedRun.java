@@ -136,7 +136,7 @@ public record FinishedRun(
             advice.add(
                 "If the system cannot go faster, lower the rate and run longer: --rate %d --duration 10m."
                     .formatted(Math.max(1, rate.reached()))));
-    if (summary.harness().starved()) {
+    if (summary.harness().overloaded()) {
       advice.add("Run it again on an idle machine, or with a lower --rate and fewer --nodes.");
     }
     List<String> missing = new ArrayList<>(summary.faults());

@@ -3,11 +3,13 @@ package dev.faultline.results;
 import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.recovery.RecoveryChecker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -78,14 +80,32 @@ public record RunSummary(
    * for a slow system.
    *
    * @param loopLatenessP99Nanos the 99th percentile of the event loop's scheduling lag
+   * @param tasksPerProcessor the machine's load average per processor when the run ended; null if
+   *     it was not measured
    */
   public record HarnessHealth(
-      long loopLatenessP99Nanos, long loopLatenessMaxNanos, long gcPauseMaxNanos) {
+      long loopLatenessP99Nanos,
+      long loopLatenessMaxNanos,
+      long gcPauseMaxNanos,
+      @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(JsonInclude.Include.NON_NULL)
+          @Nullable Long tasksPerProcessor) {
 
     /**
      * A lag this long is enough for a client to time out, and for a cluster to start an election.
      */
     private static final long TOO_LATE_NANOS = 1_000_000_000;
+
+    /** Creates a measurement without the machine's load. */
+    public HarnessHealth(
+        long loopLatenessP99Nanos, long loopLatenessMaxNanos, long gcPauseMaxNanos) {
+      this(loopLatenessP99Nanos, loopLatenessMaxNanos, gcPauseMaxNanos, null);
+    }
+
+    /** Reports whether the harness or the nodes were starved of CPU time. */
+    public boolean overloaded() {
+      return starved()
+          || (tasksPerProcessor != null && tasksPerProcessor >= RecoveryChecker.TOO_MANY_TASKS);
+    }
 
     /**
      * Reports whether the harness was so starved of CPU time that the machine may have caused what

@@ -203,7 +203,7 @@ class FindingKindTest {
           """
           k1: the search ran out of time after 2 s and 9 states, having ordered the first 5 of 8 operations; give the check more time, or use fewer operations per key (2 keys are undecided) \
           | k1: out of time after 2 s and 9 states, with an order for the first 5 completions of 8 operations; give the check more time, or use fewer operations a key (2 such keys)
-          only 39 operations succeeded at a target rate of 400 per second, which is too few to find bugs \
+          only 39 operations succeeded before healing, at a target rate of 400 per second, which is too few to find bugs \
           | only 39 operations succeeded, where 400 a second were planned: too few to find a bug
           the check timed out while searching for cycles; give the check more time \
           | out of time while searching cycles; give the check more time

@@ -63,7 +63,7 @@ public final class RecoveryChecker implements Checker {
    * The number of runnable tasks per processor at which the machine counts as overloaded. No test
    * cluster causes this load by itself.
    */
-  private static final long TOO_MANY_TASKS = 6;
+  public static final long TOO_MANY_TASKS = 6;
 
   /**
    * The phases that end the wait for recovery. Others, such as leader changes, may occur during the
@@ -72,9 +72,11 @@ public final class RecoveryChecker implements Checker {
   private static final Set<String> END_OF_THE_WAIT =
       Set.of(Phase.UNRECOVERED, Phase.FINAL, Phase.END);
 
+  public static final String NAME = "recovery";
+
   @Override
   public String name() {
-    return "recovery";
+    return NAME;
   }
 
   @Override

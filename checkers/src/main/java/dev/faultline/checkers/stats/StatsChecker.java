@@ -49,6 +49,18 @@ public final class StatsChecker implements Checker {
 
   private static final int LONGEST_MESSAGE = 160;
 
+  private final List<String> requestedFaults;
+
+  /** Creates a checker that requires only the faults which the history lists as planned. */
+  public StatsChecker() {
+    this(List.of());
+  }
+
+  /** Creates a checker that also requires the plan to contain these kinds of fault. */
+  public StatsChecker(List<String> requestedFaults) {
+    this.requestedFaults = List.copyOf(requestedFaults);
+  }
+
   @Override
   public String name() {
     return NAME;
@@ -62,7 +74,7 @@ public final class StatsChecker implements Checker {
     OutcomeCounts all =
         byFunction.values().stream().reduce(OutcomeCounts.NONE, OutcomeCounts::plus);
     Vacuity vacuity = new Vacuity(history, FaultWindows.of(history));
-    List<String> reasons = vacuity.reasons();
+    List<String> reasons = vacuity.reasons(requestedFaults);
     String reason = String.join("; ", reasons);
     return new CheckResult(
         name(),
@@ -113,7 +125,7 @@ public final class StatsChecker implements Checker {
       this.faults = faults;
     }
 
-    List<String> reasons() {
+    List<String> reasons(List<String> requestedFaults) {
       if (!anyOk(0, history.size())) {
         reasons.add("no operation succeeded" + mostMet(history.size(), false));
       } else if (!isOfCommands()) {
@@ -131,6 +143,11 @@ public final class StatsChecker implements Checker {
       }
       ineffectiveFaults();
       plannedFaults();
+      List<String> omitted = new ArrayList<>(requestedFaults);
+      omitted.removeAll(faults.plannedFaults());
+      if (!omitted.isEmpty() && faults.phase(Phase.MAIN).isPresent()) {
+        reasons.add("--duration is too short for these faults: " + String.join(", ", omitted));
+      }
       return List.copyOf(reasons);
     }
 
@@ -173,7 +190,7 @@ public final class StatsChecker implements Checker {
     private String tooLow(RequestRate rate) {
       return String.format(
           Locale.ROOT,
-          "only %,d operations succeeded at a target rate of %,d per second, which is too few to find bugs%s",
+          "only %,d operations succeeded before healing, at a target rate of %,d per second, which is too few to find bugs%s",
           rate.succeeded(),
           rate.planned(),
           mostMet(history.size(), false).replaceFirst("^: ", "; "));
@@ -261,7 +278,14 @@ public final class StatsChecker implements Checker {
     }
 
     private static String describeError(OperationError error) {
-      String line = error.message().lines().findFirst().orElse("");
+      // gRPC appends the internal state of its channel.
+      String line =
+          error
+              .message()
+              .lines()
+              .findFirst()
+              .orElse("")
+              .replaceFirst(" (Name resolution delay |\\[(closed|buffered_nanos)=).*", "");
       return line.isBlank() || line.equals(error.code())
           ? ""
           : " (" + line.substring(0, Math.min(line.length(), LONGEST_MESSAGE)) + ")";

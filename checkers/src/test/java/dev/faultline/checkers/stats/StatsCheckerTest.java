@@ -110,7 +110,7 @@ class StatsCheckerTest {
     assertThat(check(slow(400, 1_300)).verdict()).isEqualTo(Verdict.valid());
     assertThat(reason(slow(400, 39)))
         .isEqualTo(
-            "only 39 operations succeeded at a target rate of 400 per second, which is too few to find bugs");
+            "only 39 operations succeeded before healing, at a target rate of 400 per second, which is too few to find bugs");
     assertThat(check(slow(2, 39)).verdict())
         .as("a slow system, as planned")
         .isEqualTo(Verdict.valid());

@@ -48,15 +48,20 @@ final class ChaosInvocation
         ParameterResolver {
 
   private final ChaosTest test;
-  private final Seed seed;
+  private final boolean isRandomSeed;
+
+  /** Changes if an inconclusive run is replaced. */
+  private volatile Seed seed;
+
   private final CompletableFuture<Report> report = new CompletableFuture<>();
   private @Nullable Cluster cluster;
 
   /** Held during a run, because JUnit may abandon the thread that waits for the run. */
   private final Lock running = new ReentrantLock();
 
-  ChaosInvocation(ChaosTest test, Seed seed) {
+  ChaosInvocation(ChaosTest test, Seed seed, boolean isRandomSeed) {
     this.test = test;
+    this.isRandomSeed = isRandomSeed;
     this.seed = seed;
   }
 
@@ -106,7 +111,14 @@ final class ChaosInvocation
   }
 
   private Report carryOut(ExtensionContext context) {
-    Report done = Faultline.run(scenario(), List.of(again(context)));
+    Report done =
+        Faultline.run(
+            scenario(),
+            isRandomSeed,
+            next -> {
+              seed = next;
+              return List.of(again(context));
+            });
     publish(context, done.directory(), done.verdict());
     if (done.verdict() instanceof Verdict.Unknown && test.unknown() == ChaosTest.Unknown.ABORT) {
       throw new TestAbortedException(done.text());

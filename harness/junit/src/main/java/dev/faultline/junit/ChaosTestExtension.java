@@ -79,6 +79,9 @@ final class ChaosTestExtension
    */
   private static String missingProgram(SystemUnderTest system, Scenario scenario) {
     ClusterSettings cluster = scenario.cluster();
+    if (cluster.options().program().isPresent()) {
+      return ""; // A missing build must fail the test that names it.
+    }
     try {
       system.process(FirstStart.nowhere(system, cluster.nodeNames()), cluster.options());
       return "";
@@ -100,26 +103,29 @@ final class ChaosTestExtension
   public Stream<TestTemplateInvocationContext> provideTestTemplateInvocationContexts(
       ExtensionContext context) {
     ChaosTest test = annotation(context).orElseThrow();
-    return seeds(test, context).stream().map(seed -> new ChaosInvocation(test, seed));
+    List<Seed> fixed = fixedSeeds(test, context);
+    if (!fixed.isEmpty()) {
+      return fixed.stream().map(seed -> new ChaosInvocation(test, seed, false));
+    }
+    if (test.runs() < 1) {
+      throw new IllegalArgumentException("runs must be at least 1, not " + test.runs());
+    }
+    return Stream.generate(Seed::fresh)
+        .limit(test.runs())
+        .map(seed -> new ChaosInvocation(test, seed, true));
   }
 
   private static Optional<ChaosTest> annotation(ExtensionContext context) {
     return AnnotationSupport.findAnnotation(context.getElement(), ChaosTest.class);
   }
 
-  private static List<Seed> seeds(ChaosTest test, ExtensionContext context) {
+  private static List<Seed> fixedSeeds(ChaosTest test, ExtensionContext context) {
     Optional<String> repeated =
         context.getConfigurationParameter(SEED).filter(text -> !text.isBlank());
     if (repeated.isPresent()) {
       return List.of(Seed.parse(repeated.get()));
     }
-    if (test.seeds().length > 0) {
-      return Arrays.stream(test.seeds()).map(Seed::parse).toList();
-    }
-    if (test.runs() < 1) {
-      throw new IllegalArgumentException("runs must be at least 1, not " + test.runs());
-    }
-    return Stream.generate(Seed::fresh).limit(test.runs()).toList();
+    return Arrays.stream(test.seeds()).map(Seed::parse).toList();
   }
 
   /** Returns the scenario that {@code test} configures, without a seed. */

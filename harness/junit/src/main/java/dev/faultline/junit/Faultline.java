@@ -1,19 +1,29 @@
 package dev.faultline.junit;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.run.IgnoredOptions;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
+import dev.faultline.harness.run.RunReport;
+import dev.faultline.harness.run.RunSeries;
 import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -34,7 +44,8 @@ public final class Faultline {
   /**
    * Starts a cluster, runs clients while injecting faults, and checks the recorded history. Blocks
    * until the run has finished and the cluster is stopped. Interrupting the calling thread ends the
-   * run early with an orderly shutdown.
+   * run early with an orderly shutdown. Unless the scenario sets a seed, an inconclusive run is
+   * replaced by one with another seed, up to three times.
    *
    * @param scenario configures the run
    * @return the report, whatever the verdict; call {@link Report#assertValid} to require VALID
@@ -42,7 +53,8 @@ public final class Faultline {
    * @throws NotReadyException if the cluster cannot be started on this machine
    */
   public static Report run(Consumer<ScenarioBuilder> scenario) {
-    return run(configure(scenario), List.of());
+    ScenarioBuilder builder = configure(scenario);
+    return run(builder, builder.given().text(Scenario.SEED).isEmpty(), seed -> List.of());
   }
 
   /**
@@ -69,12 +81,40 @@ public final class Faultline {
   /**
    * Executes a run.
    *
-   * @param again the commands that reproduce it, best first; empty if only the stored run can
-   *     reproduce it
+   * @param mayReplace whether an inconclusive run is replaced by one with another seed
+   * @param reproduceCommands returns the commands that reproduce a seed, best first; none if only
+   *     the stored run can reproduce it
    */
-  static Report run(ScenarioBuilder scenario, List<String> again) {
-    try (RunSetup preparation = RunSetup.of(scenario.build(), runs(), again)) {
-      return await(new Run(preparation.request(), RunListener.SILENT));
+  static Report run(
+      ScenarioBuilder builder, boolean mayReplace, Function<Seed, List<String>> reproduceCommands) {
+    List<String> replaced = new ArrayList<>();
+    while (true) {
+      Scenario scenario = builder.build();
+      RunReport report =
+          execute(builder.given(), scenario, reproduceCommands.apply(scenario.seed()));
+      Optional<Seed> next =
+          RunSeries.replacement(scenario.seed(), report.exitCode(), replaced.size());
+      if (!mayReplace || next.isEmpty()) {
+        return new Report(
+            replaced.isEmpty()
+                ? report
+                : report.with(
+                    "series",
+                    NumberText.count(replaced.size(), "inconclusive run")
+                        + " got another seed; the first: "
+                        + replaced.getFirst()));
+      }
+      replaced.add(report.finished().sentence());
+      builder.seed(next.get().toString());
+    }
+  }
+
+  private static RunReport execute(
+      GivenOptions given, Scenario scenario, List<String> reproduceCommands) {
+    try (RunSetup setup = RunSetup.of(scenario, runs(), reproduceCommands)) {
+      List<String> warnings = IgnoredOptions.check(given, setup.request());
+      RunReport report = await(new Run(setup.request(), RunListener.SILENT)).run();
+      return warnings.isEmpty() ? report : report.with("options", String.join("; ", warnings));
     } catch (UserError e) {
       throw unchecked(e);
     }

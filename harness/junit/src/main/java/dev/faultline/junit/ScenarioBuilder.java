@@ -124,8 +124,17 @@ public final class ScenarioBuilder {
    */
   Scenario build() {
     try {
+      return Scenario.resolve(given());
+    } catch (UserError e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /** Returns the options that were set, combined with those of the file. */
+  GivenOptions given() {
+    try {
       GivenOptions given = GivenOptions.ofOptions(options);
-      return Scenario.resolve(file == null ? given : GivenOptions.read(file).overlaidWith(given));
+      return file == null ? given : GivenOptions.read(file).overlaidWith(given);
     } catch (UserError e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     } catch (IOException e) {

@@ -12,6 +12,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.run.BuildFingerprint;
+import dev.faultline.harness.run.IgnoredOptions;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.UnusedBuildError;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -83,6 +84,7 @@ public final class CampaignPlan {
   private final Map<String, Integer> positions = new LinkedHashMap<>();
 
   private final boolean hasUpgradeEntries;
+  private final IgnoredOptions ignored = new IgnoredOptions();
 
   private CampaignPlan(CampaignFile file, Map<ScenarioKey<?>, String> stronger, Seed seed) {
     this.hasUpgradeEntries =
@@ -100,8 +102,10 @@ public final class CampaignPlan {
    *
    * @param skipped a sentence for each group of configurations that are left out, with the reason
    * @param fixedSeeds the names of the cells whose seeds are listed in the file
+   * @param warnings about options that have no effect on any run
    */
-  public record Planned(List<Cell> cells, List<String> skipped, Set<String> fixedSeeds) {
+  public record Planned(
+      List<Cell> cells, List<String> skipped, Set<String> fixedSeeds, List<String> warnings) {
 
     /** Returns the checksums that must be unchanged when the campaign is resumed. */
     public Campaign.Inputs inputs() throws IOException {
@@ -129,6 +133,7 @@ public final class CampaignPlan {
     for (Part part : file.parts()) {
       plan.add(part, file.name());
     }
+    List<String> warnings = plan.ignored.check();
     plan.skipUnavailableContainers();
     plan.inspectImages();
     plan.cells.sort(
@@ -142,7 +147,7 @@ public final class CampaignPlan {
     List<String> skipped = new ArrayList<>();
     plan.skipped.forEach(
         (reason, places) -> skipped.add(CampaignText.configurations(places) + ": " + reason));
-    return new Planned(List.copyOf(plan.cells), skipped, plan.fixedSeeds);
+    return new Planned(List.copyOf(plan.cells), skipped, plan.fixedSeeds, warnings);
   }
 
   /** Inspects the images of compose files, now that every part is known to be valid. */
@@ -213,7 +218,8 @@ public final class CampaignPlan {
               + "' is too long; give the matrix entry a 'name' and fewer values");
     }
     Map<ScenarioKey<?>, String> overrides = overrides(given);
-    Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(overrides)));
+    GivenOptions all = given.overlaidWith(GivenOptions.ofOptions(overrides));
+    Scenario scenario = Scenario.resolve(all);
     if (isUpgradeEntry(given) && scenario.upgrade().target().isEmpty()) {
       skip(
           place,
@@ -244,8 +250,12 @@ public final class CampaignPlan {
       skip(place, reason, new UserError(part.where(), reason));
       return;
     }
+    Map<String, String> options = options(given, overrides, scenario);
     // Validate up front, so that a mistake does not surface only after hours.
     try (RunSetup setup = RunSetup.of(scenario)) {
+      ignored.add(all, setup.request());
+      IgnoredOptions.refusedKeys(all, setup.request())
+          .forEach(key -> options.remove(key.storedWord()));
       if (isOptional) {
         optionalImages.put(place, setup.request().images());
       }
@@ -259,7 +269,7 @@ public final class CampaignPlan {
           ? e
           : new UserError("the runs of " + place, String.valueOf(e.getMessage()));
     }
-    Map<String, String> options = options(given, overrides, scenario);
+
     if (scenario.provisional().isPresent()) {
       provisional.put(place, scenario);
     }

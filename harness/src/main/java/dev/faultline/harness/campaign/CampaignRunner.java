@@ -45,9 +45,6 @@ import java.util.stream.Collectors;
  */
 public final class CampaignRunner {
 
-  /** The number of times that an inconclusive run is replaced by one with another seed. */
-  private static final int MAX_REPLACEMENTS = 3;
-
   private final CampaignDirectory directory;
   private final Set<String> fixedSeeds;
   private final Listener listener;
@@ -172,7 +169,9 @@ public final class CampaignRunner {
     long expectedOfSuch = 0;
     for (Cell made : campaign.cells()) {
       for (RunOutcome outcome : made.attempts()) {
-        spent += outcome.durationNanos();
+        // A replaced run must not cost another configuration its only run.
+        spent +=
+            cell.repetition() > 1 || outcome.equals(made.outcome()) ? outcome.durationNanos() : 0;
         boolean such = made.cluster().equals(cell.cluster());
         spentOnSuch += such ? outcome.durationNanos() : 0;
         expectedOfSuch += such ? made.expectedNanos() : 0;
@@ -188,17 +187,17 @@ public final class CampaignRunner {
    */
   private Optional<Cell> runUntilConclusive(Cell cell, RunListener shown) throws IOException {
     Optional<RunOutcome> outcome = run(cell, shown);
-    boolean isInconclusive =
+    Optional<Seed> next =
         outcome
-            .filter(run -> run.exitCode() == ExitCode.UNKNOWN.status() && run.directory() != null)
-            .isPresent();
-    if (!isInconclusive
-        || cell.replaced().size() == MAX_REPLACEMENTS
-        || fixedSeeds.contains(cell.name())) {
-      return outcome.map(cell::with);
-    }
-    Seed next = Seed.parse(cell.seed()).fork("replacement");
-    return runUntilConclusive(cell.replacing(outcome.get(), next.toString()), shown);
+            .filter(run -> run.directory() != null && !fixedSeeds.contains(cell.name()))
+            .flatMap(run ->
+                RunSeries.replacement(
+                    Seed.parse(cell.seed()),
+                    ExitCode.ofStatus(run.exitCode()),
+                    cell.replaced().size()));
+    return next.isEmpty()
+        ? outcome.map(cell::with)
+        : runUntilConclusive(cell.replacing(outcome.orElseThrow(), next.get().toString()), shown);
   }
 
   private Optional<RunOutcome> run(Cell cell, RunListener shown) throws IOException {

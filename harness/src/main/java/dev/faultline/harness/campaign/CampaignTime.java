@@ -7,6 +7,7 @@ import dev.faultline.nemeses.plan.HumanDuration;
 import dev.faultline.results.campaign.Cell;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,9 @@ public final class CampaignTime {
    * The minimum duration of a shortened run. Shorter runs leave no time for faults and recovery.
    */
   private static final Duration MIN_DURATION = Duration.ofSeconds(10);
+
+  /** With less time, the faults overlap or end before their effects are seen. */
+  private static final Duration MIN_PER_FAULT = Duration.ofSeconds(3);
 
   /**
    * The share of the time for the first run of every configuration. The rest absorbs errors of the
@@ -50,7 +54,7 @@ public final class CampaignTime {
 
   /**
    * Returns {@code cells} with their durations scaled down to fit into {@code time}, as far as
-   * possible. No run is shortened to less than ten seconds.
+   * possible. No run is shortened to less than ten seconds, or three for each of its faults.
    */
   public static List<Cell> shortened(List<Cell> cells, Duration time) {
     long all = cells.stream().mapToLong(Cell::expectedNanos).sum();
@@ -75,7 +79,9 @@ public final class CampaignTime {
       Scenario scenario = CampaignRunner.scenario(cell);
       Duration planned = scenario.load().duration();
       Duration scaled = Duration.ofSeconds(Math.round(planned.toSeconds() * factor));
-      Duration duration = scaled.compareTo(MIN_DURATION) < 0 ? MIN_DURATION : scaled;
+      Duration duration =
+          Collections.max(
+              List.of(scaled, MIN_DURATION, MIN_PER_FAULT.multipliedBy(cell.faults().size())));
       if (duration.compareTo(planned) < 0) {
         options.put(LoadSettings.DURATION.word(), HumanDuration.format(duration));
       }

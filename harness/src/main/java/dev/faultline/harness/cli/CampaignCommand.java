@@ -146,6 +146,7 @@ final class CampaignCommand extends FaultlineCommand {
     Shard part = shard.read(this);
     Duration most = time == null ? null : read("--time-limit", time, HumanDuration::parse);
     CampaignPlan.Planned plan = CampaignPlan.of(file, overrides, seed);
+    plan.warnings().forEach(screen::note);
     plan.skipped().forEach(group -> screen.note("skipped " + group));
     Campaign planned = schedule(file, plan, seed, part, most, screen).accepting(accepted.reasons());
     Optional<Kept> unfinished =

@@ -127,6 +127,7 @@ final class CompareCommand extends FaultlineCommand {
       return PatchedJvmCommand.run(
           spec); // One JVM for all runs, so classes are loaded and compiled once.
     }
+    plan.checkOptions(given).forEach(screen::note);
     int rounds = runs == null && plan.areHunted() ? ROUNDS_OF_A_HUNT : rounds();
     Path directory = directory(plan.name());
     Progress shown = new Progress(screen, new ComparePage(), directory);

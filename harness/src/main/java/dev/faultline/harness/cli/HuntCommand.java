@@ -19,6 +19,7 @@ import dev.faultline.harness.run.NotKeptException;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.HostSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.simulation.Simulator;
@@ -167,11 +168,11 @@ final class HuntCommand extends FaultlineCommand {
       throw mistake("--threads and --runs must be at least 1");
     }
     Duration time = duration();
-    List<String> ignored = ignoredOptions();
+    requireSimulation();
     HuntFile begun = resume ? resumed() : fresh();
     try (Closeable unused =
         PatchedJvmCommand.isChild() ? () -> {} : lock(out)) { // The parent has it.
-      return execute(begun, time, ignored);
+      return execute(begun, time);
     }
   }
 
@@ -188,8 +189,7 @@ final class HuntCommand extends FaultlineCommand {
     }
   }
 
-  private int execute(HuntFile begun, Duration time, List<String> ignored)
-      throws IOException, EnvironmentException {
+  private int execute(HuntFile begun, Duration time) throws IOException, EnvironmentException {
     GivenOptions given = ScenarioOptions.given(begun.options(), begun.scenario().orElse(null));
     Scenario common = Scenario.resolve(given);
     boolean unmodified = RunSetup.askSimulator(common, Simulator::runsPrograms);
@@ -214,6 +214,9 @@ final class HuntCommand extends FaultlineCommand {
             begun.seed(),
             new Hunt.Limits(time, inThisJvm, untilFound),
             screen::ended);
+    if (!resume && !PatchedJvmCommand.isChild()) {
+      hunt.checkOptions().forEach(new RunOutput(err())::note);
+    }
     String fingerprint = hunt.fingerprint();
     // A child JVM continues one command, whose findings must not be lost.
     if (!PatchedJvmCommand.isChild() && begun.record().differsFrom(fingerprint)) {
@@ -221,7 +224,7 @@ final class HuntCommand extends FaultlineCommand {
           .note("the build or the scenario has changed since this hunt began; starting it again");
       HuntFile restarted = begun.restarted();
       keep(restarted, out);
-      return execute(restarted, time, ignored);
+      return execute(restarted, time);
     }
     boolean isNew = begun.record().totals().runs() == 0;
     if (isNew) {
@@ -234,7 +237,7 @@ final class HuntCommand extends FaultlineCommand {
     if (needsPatchedJvm) {
       return huntInPatchedJvms(time, PatchedJvmCommand.compilers(common, runs, time));
     }
-    ignored.forEach(new RunOutput(err())::note);
+
     keep(begun, out);
     if (isNew) {
       new CodeFile(out).begin();
@@ -378,14 +381,14 @@ final class HuntCommand extends FaultlineCommand {
   /** Returns the scenario options on the command line that a hunt uses. */
   private SequencedMap<ScenarioKey<?>, String> scenarioOptions() {
     var options = ScenarioOptions.commandLine(spec);
-    options.keySet().removeAll(ScenarioOptions.IGNORED_BY_HUNT);
+    options.remove(ClusterSettings.CLUSTER);
     return options;
   }
 
-  /** Returns a warning for each option that is ignored. Their values must still be valid. */
-  private List<String> ignoredOptions() {
+  /** Rejects options that need real nodes. */
+  private void requireSimulation() {
     var options = ScenarioOptions.commandLine(spec);
-    options.keySet().retainAll(ScenarioOptions.IGNORED_BY_HUNT);
+    options.keySet().retainAll(ScenarioOptions.HIDDEN_BY_HUNT);
     ClusterKind cluster = Scenario.resolve(GivenOptions.ofOptions(options)).cluster().kind();
     if (options.remove(ClusterSettings.CLUSTER) != null && cluster != ClusterKind.SIMULATED) {
       throw mistake(
@@ -396,9 +399,9 @@ final class HuntCommand extends FaultlineCommand {
         && !scenarioOptions().containsKey(ClusterSettings.PROGRAM)) {
       throw mistake("hunts cannot run --image; name the build with --program, or use 'campaign'");
     }
-    return options.keySet().stream()
-        .map(key -> "--" + key.word() + " is ignored: hunts always run in simulation")
-        .toList();
+    if (options.keySet().stream().anyMatch(HostSettings.KEYS::contains)) {
+      throw mistake("hunts always run in simulation; for many runs on other hosts, use 'campaign'");
+    }
   }
 
   private HuntFile fresh() throws IOException {

@@ -3,12 +3,12 @@ package dev.faultline.harness.cli;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.hunt.Exercised;
-import dev.faultline.harness.hunt.HuntEvidence;
 import dev.faultline.harness.hunt.HuntFigures;
 import dev.faultline.harness.hunt.HuntFile;
 import dev.faultline.harness.hunt.HuntRecord;
 import dev.faultline.harness.hunt.SiteCoverage;
 import dev.faultline.results.ExitCode;
+import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.text.NumberText;
 import dev.faultline.results.text.ResultScreen;
 import dev.faultline.results.text.ScreenStyle;
@@ -78,7 +78,7 @@ record HuntSummary(
       long huntedMillis,
       long simulatedMillis,
       Exercised exercised,
-      HuntEvidence evidence,
+      SeriesEvidence evidence,
       Map<String, Long> accepted,
       Coverage coverage,
       @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CallSites callSites,
@@ -89,14 +89,14 @@ record HuntSummary(
   }
 
   ExitCode exitCode() {
-    if (totals().broken() > 0) {
-      return ExitCode.INVALID;
-    }
+
     // A shard may have been assigned no runs, which is not a failure.
     boolean isEmptyShard = totals().runs() == 0 && !hunt.part().whole();
-    return totals().undecided() > 0 || (evidenceGap.isPresent() && !isEmptyShard)
-        ? ExitCode.UNKNOWN
-        : ExitCode.VALID;
+    return SeriesEvidence.verdict(
+        List.of(
+            totals().broken() > 0 ? ExitCode.INVALID : ExitCode.VALID,
+            totals().undecided() > 0 ? ExitCode.UNKNOWN : ExitCode.VALID),
+        evidenceGap.isPresent() && !isEmptyShard);
   }
 
   Document document() {

@@ -2,11 +2,13 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cli.RunOutput.ProgressMode;
+import dev.faultline.harness.run.IgnoredOptions;
 import dev.faultline.harness.run.ReplayCheck;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSetup;
+import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -66,17 +68,19 @@ final class RunCommand extends FaultlineCommand {
   @Override
   public Integer call() throws IOException, EnvironmentException {
     var given = ScenarioOptions.commandLine(spec);
-    Scenario scenario = Scenario.resolve(ScenarioOptions.given(given, options.file));
+    GivenOptions all = ScenarioOptions.given(given, options.file);
+    Scenario scenario = Scenario.resolve(all);
     events.check(this, scenario);
     List<String> again =
         ScenarioOptions.again(
             given, options.file, Map.of(Scenario.SEED, scenario.seed().toString()));
     try (RunSetup preparation = RunSetup.of(scenario, out, again)) {
       RunRequest request = preparation.request().keepingData(keepData);
+      List<String> remarks = new ArrayList<>(IgnoredOptions.check(all, request));
       if (request.needsPatchedJvm()) {
         return PatchedJvmCommand.run(spec);
       }
-      List<String> remarks = new ArrayList<>(scenario.unused(given.keySet()));
+
       remarks.addAll(preparation.remarks());
       ReplayCheck.warning(request, options.file).ifPresent(new RunOutput(err())::note);
       return events.watching(this, request, watched -> run(watched, remarks));
@@ -88,6 +92,8 @@ final class RunCommand extends FaultlineCommand {
     RunOutput screen = new RunOutput(err(), options.progress);
     if (!json && screen.mode() != ProgressMode.none) {
       screen.opening(request.scenario(), remarks);
+    } else {
+      remarks.forEach(screen::note);
     }
     Run run = new Run(request, screen.listener());
     try (GracefulExit unused2 = new GracefulExit(run::interrupt)) {

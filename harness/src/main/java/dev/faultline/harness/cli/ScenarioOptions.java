@@ -69,10 +69,8 @@ final class ScenarioOptions {
   private static final List<ScenarioKey<?>> LISTED_BY_DOCTOR =
       List.of(ClusterSettings.SYSTEM, ClusterSettings.CLUSTER, Workloads.WORKLOAD);
 
-  /**
-   * Keys that mean nothing in a simulation. {@code hunt} accepts them, but hides and ignores them.
-   */
-  static final List<ScenarioKey<?>> IGNORED_BY_HUNT =
+  /** Keys that mean nothing in a simulation. {@code hunt} parses them in order to explain that. */
+  static final List<ScenarioKey<?>> HIDDEN_BY_HUNT =
       Stream.of(
               HostSettings.KEYS,
               ChaosSettings.KEYS,
@@ -95,7 +93,7 @@ final class ScenarioOptions {
     }
     Predicate<ScenarioKey<?>> hidden =
         switch (command.name()) {
-          case "hunt" -> IGNORED_BY_HUNT::contains;
+          case "hunt" -> HIDDEN_BY_HUNT::contains;
           case "doctor" -> key -> !LISTED_BY_DOCTOR.contains(key);
           default -> key -> false;
         };

@@ -5,6 +5,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.hunt.ScenarioGenerator;
+import dev.faultline.harness.run.IgnoredOptions;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
@@ -120,6 +121,20 @@ public record ComparisonPlan(
     return ScenarioGenerator.of(system.in(options).with(Workloads.WORKLOAD, scenario.workload()));
   }
 
+  /**
+   * Checks that each of the user's options takes effect for some system; see {@link
+   * IgnoredOptions#check()}.
+   */
+  public List<String> checkOptions(GivenOptions given) {
+    IgnoredOptions ignored = new IgnoredOptions();
+    for (ComparedSystem system : systems.values()) {
+      try (RunSetup setup = RunSetup.of(Scenario.resolve(system.in(options)))) {
+        ignored.add(given, setup.request());
+      }
+    }
+    return ignored.check();
+  }
+
   public boolean areHunted() {
     return drawer.isPresent();
   }
@@ -233,8 +248,11 @@ public record ComparisonPlan(
     return prepare(systems.firstEntry().getKey(), overrides, runs);
   }
 
-  RunSetup run(int round, String system, Path runs) {
-    Seed ofRound = seed.fork("round " + round);
+  Seed seedOf(int round) {
+    return seed.fork("round " + round);
+  }
+
+  RunSetup run(Seed ofRound, String system, Path runs) {
     Map<ScenarioKey<?>, String> overrides = new HashMap<>();
     if (drawer.isPresent()) {
       overrides.putAll(drawer.get().draw(ofRound));

@@ -1,6 +1,7 @@
 package dev.faultline.harness.compare;
 
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.run.Run;
 import dev.faultline.harness.run.RunListener;
@@ -28,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Executes the runs of a comparison in sequence. {@link #execute} is called once and blocks.
@@ -47,6 +49,10 @@ public final class ComparisonRunner {
   private Optional<SystemComparison> soFar = Optional.empty();
   private final List<ExitCode> codes = new ArrayList<>();
   private final RunSeries series = new RunSeries();
+  private @Nullable EnvironmentException notReady;
+
+  /** Why each replaced round was inconclusive. */
+  private final List<String> replaced = new ArrayList<>();
 
   public interface Listener {
 
@@ -97,26 +103,13 @@ public final class ComparisonRunner {
    * @throws EnvironmentException if no run could be executed
    */
   public Optional<SystemComparison> execute(Path runs) throws EnvironmentException, IOException {
-    EnvironmentException notReady = null;
+
     if (rounds > 1 && !plan.areHunted()) {
       warmUp(runs);
     }
     int planned = rounds;
-    for (int round = 1; round <= planned && !series.isInterrupted(); round++) {
-      for (String system : plan.order(round)) {
-        if (series.isInterrupted()) {
-          break;
-        }
-        try {
-          execute(round, planned, system, runs);
-        } catch (EnvironmentException e) {
-          notReady = e;
-          if (e instanceof Simulator.HangException) {
-            planned = 0; // This JVM cannot execute any more runs.
-            break;
-          }
-        }
-      }
+    for (int round = 1; round <= planned && canContinue(); round++) {
+      executeRound(round, planned, runs);
       if (round == planned && untilSettled) {
         planned = Math.min(MAX_ROUNDS, Math.max(planned, roundsToSettle(planned)));
       }
@@ -126,6 +119,47 @@ public final class ComparisonRunner {
     }
     soFar.ifPresent(comparison -> codes.add(comparison.verdict()));
     return soFar;
+  }
+
+  /** After a simulation has hung, this JVM cannot execute any more runs. */
+  private boolean canContinue() {
+    return !series.isInterrupted() && !(notReady instanceof Simulator.HangException);
+  }
+
+  /**
+   * Runs every system once. An inconclusive round is replaced whole, so that all keep the same
+   * seed.
+   */
+  private void executeRound(int round, int planned, Path runs) throws IOException {
+    int first = compared.size();
+    Seed seed = plan.seedOf(round);
+    for (int attempt = 0; ; attempt++) {
+      for (String system : plan.order(round)) {
+        if (!canContinue()) {
+          return;
+        }
+        try {
+          executeRun(round, planned, system, seed, runs);
+        } catch (EnvironmentException e) {
+          notReady = e;
+        }
+      }
+      List<ComparedRun> ofRound = compared.subList(first, compared.size());
+      Optional<Seed> next =
+          RunSeries.replacement(
+              seed, SystemComparison.of(ofRound, SlowdownLimits.NONE).verdict(), attempt);
+      if (next.isEmpty() || !canContinue()) {
+        return;
+      }
+      for (ComparedRun run : ofRound) {
+        if (run instanceof ComparedRun.Judged checked && checked.summary().reason() != null) {
+          replaced.add(run.system() + ": " + checked.summary().reason());
+          break;
+        }
+      }
+      ofRound.clear();
+      seed = next.get();
+    }
   }
 
   /**
@@ -165,9 +199,9 @@ public final class ComparisonRunner {
     return needed.isEmpty() ? planned : Math.max(2 * planned, needed.getAsInt());
   }
 
-  private void execute(int round, int planned, String system, Path runs)
+  private void executeRun(int round, int planned, String system, Seed seed, Path runs)
       throws EnvironmentException, IOException {
-    try (RunSetup preparation = plan.run(round, system, runs)) {
+    try (RunSetup preparation = plan.run(seed, system, runs)) {
       Scenario scenario = preparation.request().scenario();
       MetricsCollector metrics = new MetricsCollector();
       try {
@@ -202,7 +236,7 @@ public final class ComparisonRunner {
 
   private void take(ComparedRun run) throws IOException {
     compared.add(run);
-    SystemComparison comparison = SystemComparison.of(compared, limits);
+    SystemComparison comparison = SystemComparison.of(compared, limits).afterReplacing(replaced);
     soFar = Optional.of(comparison);
     listener.runEnded(run, comparison);
   }

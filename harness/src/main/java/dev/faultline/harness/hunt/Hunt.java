@@ -7,6 +7,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.confirm.Confirmation;
 import dev.faultline.harness.confirm.NearbyRuns;
 import dev.faultline.harness.run.BuildFingerprint;
+import dev.faultline.harness.run.IgnoredOptions;
 import dev.faultline.harness.run.KeptRun;
 import dev.faultline.harness.run.RunRequest;
 import dev.faultline.harness.run.RunSeries;
@@ -55,6 +56,9 @@ public final class Hunt {
   private static final int BASELINE_RUNS = 10;
 
   private static final int MAX_REPLACEMENTS = 10;
+
+  /** An option that none of this many runs uses counts as ignored. */
+  private static final int OPTION_SAMPLES = 10;
 
   /**
    * The conditions that end a hunt.
@@ -214,11 +218,29 @@ public final class Hunt {
     }
   }
 
+  /**
+   * Checks that each of the user's options takes effect in some runs; see {@link
+   * IgnoredOptions#check()}.
+   */
+  public List<String> checkOptions() {
+    IgnoredOptions ignored = new IgnoredOptions();
+    int number = 1;
+    do {
+      try (RunSetup setup = RunSetup.of(scenario(number++))) {
+        ignored.add(given.with(ClusterSettings.CLUSTER, "simulated"), setup.request());
+      }
+    } while (!ignored.isEmpty() && number <= OPTION_SAMPLES);
+    return ignored.check();
+  }
+
+  private Scenario scenario(int number) {
+    return Scenario.resolve(
+        given.overlaidWith(GivenOptions.ofOptions(generator.draw(seed.fork("run " + number)))));
+  }
+
   /** Returns a checksum of the build and of the options, which may come from files. */
   public String fingerprint() throws IOException {
-    Scenario first =
-        Scenario.resolve(
-            given.overlaidWith(GivenOptions.ofOptions(generator.draw(seed.fork("run 1")))));
+    Scenario first = scenario(1);
     return Hashing.sha256()
         .hashUnencodedChars(first.toYaml() + BuildFingerprint.of(List.of(first)))
         .toString();
@@ -230,6 +252,7 @@ public final class Hunt {
     // planned after the previous one has finished.
     boolean alone = RunSetup.askSimulator(Scenario.resolve(given), Simulator::runsPrograms);
     int behind = alone ? 1 : Corpus.BEHIND;
+    List<ScenarioKey<?>> ignored = IgnoredOptions.unusedSettings(Scenario.resolve(given));
     SiteSearch siteSearch = SiteSearch.of(generator.space());
     end.completeOnTimeout(null, limits.time().toNanos(), TimeUnit.NANOSECONDS);
     series.make(
@@ -253,7 +276,7 @@ public final class Hunt {
             return Optional.of(() ->
                 end.isDone()
                     ? Optional.empty()
-                    : make(number, lead.isPresent() ? lead.get() : generator.draw(runSeed), given));
+                    : make(number, lead.isPresent() ? lead.get() : draw(runSeed, ignored), given));
           }
 
           @Override
@@ -264,6 +287,13 @@ public final class Hunt {
             report(run);
           }
         });
+  }
+
+  /** Omits the {@code ignored} keys, about which the command that reproduces a run would warn. */
+  private SequencedMap<ScenarioKey<?>, String> draw(Seed runSeed, List<ScenarioKey<?>> ignored) {
+    SequencedMap<ScenarioKey<?>, String> options = generator.draw(runSeed);
+    ignored.forEach(options::remove);
+    return options;
   }
 
   /** Returns whether the hunt has reached its time limit or was stopped. */

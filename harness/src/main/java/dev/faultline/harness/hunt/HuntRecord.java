@@ -8,8 +8,11 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.Nearness;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.results.RunDirectory;
+import dev.faultline.results.SeriesEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +42,7 @@ public final class HuntRecord {
    * @param simulatedMillis the total simulated time
    * @param broken the number of runs with a violation that is not accepted
    * @param undecided the number of runs with an unknown verdict, other than {@linkplain
-   *     HuntEvidence#weak weak} ones
+   *     SeriesEvidence#weak weak} ones
    */
   public record Totals(
       long huntedMillis,
@@ -96,7 +99,7 @@ public final class HuntRecord {
   /** Null before the first run, and in hunts that older releases stored. */
   @JsonProperty(value = "evidence", isRequired = OptBoolean.FALSE)
   @JsonInclude(JsonInclude.Include.NON_NULL)
-  private @Nullable HuntEvidence tested;
+  private @Nullable SeriesEvidence tested;
 
   /**
    * The {@linkplain Hunt#fingerprint fingerprint}, after a merge that of the first shard; null in
@@ -142,7 +145,7 @@ public final class HuntRecord {
    */
   public boolean add(HuntedRun run) throws IOException {
     totals = totals.and(Totals.of(run));
-    tested = evidence().and(HuntEvidence.of(run));
+    tested = evidence().and(run.evidence());
     counted = exercised().and(run.exercised());
     run.run()
         .moments()
@@ -231,8 +234,8 @@ public final class HuntRecord {
   }
 
   /** Returns what the runs have tested. Runs of older releases are not counted. */
-  public HuntEvidence evidence() {
-    return tested == null ? HuntEvidence.NONE : tested;
+  public SeriesEvidence evidence() {
+    return tested == null ? SeriesEvidence.NONE : tested;
   }
 
   /**
@@ -240,7 +243,14 @@ public final class HuntRecord {
    * hunt that an older release stored keeps its verdict.
    */
   public Optional<String> evidenceGap(GivenOptions given) {
-    return tested == null && totals.runs() > 0 ? Optional.empty() : evidence().gap(given);
+    if (tested == null && totals.runs() > 0) {
+      return Optional.empty();
+    }
+    return evidence()
+        .gap(
+            given.text(FaultSettings.FAULTS).isEmpty()
+                ? List.of()
+                : Scenario.resolve(given).faults().requestedKinds());
   }
 
   /** Returns whether the runs so far are known to have had another fingerprint. */

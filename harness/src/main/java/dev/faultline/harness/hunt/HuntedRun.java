@@ -11,6 +11,7 @@ import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.results.FindingKind;
+import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -52,6 +53,16 @@ public record HuntedRun(
 
   HuntedRun with(Exercised tried, Triage violations) {
     return new HuntedRun(number, drawn, run, kept, beside, tried, violations);
+  }
+
+  /**
+   * Returns what this run has tested. A repeated run has options of its own, and a run with a
+   * finding is reported as that, so neither counts.
+   */
+  SeriesEvidence evidence() {
+    return number > 0 && (run.foundNothing() || triage.isAccepted())
+        ? SeriesEvidence.of(run.history(), run.results())
+        : SeriesEvidence.NONE;
   }
 
   /** Returns whether this run has a violation that the user has not accepted. */

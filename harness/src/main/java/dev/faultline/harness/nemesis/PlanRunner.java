@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -88,10 +89,10 @@ public final class PlanRunner {
   private final LeaderFinder.Watch watch;
   private final Map<String, Step> runs = new LinkedHashMap<>();
   private final List<FaultStep> awaitingTrigger = new ArrayList<>();
-  private final List<Scheduler.Timer> timers = new ArrayList<>();
+  private final PlanClock clock;
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActs = List.of();
-  private boolean stopped;
+
   Consumer<String> onRestart = node -> {};
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
@@ -123,6 +124,7 @@ public final class PlanRunner {
     plan.check(
         cluster.nodes(), new SupportedFaults(roles, cluster.capabilities(), customFaults.offers()));
     this.loop = loop;
+    this.clock = new PlanClock(loop);
     this.cluster = cluster;
     this.customFaults = customFaults;
     this.plan = plan;
@@ -257,9 +259,9 @@ public final class PlanRunner {
     if (awaitingHeal.size() > 1) {
       return; // Healing is in progress, and all callers share its outcome.
     }
-    stopped = true;
+
     watch.stop();
-    timers.forEach(Scheduler.Timer::cancel);
+    clock.stop();
     awaitingTrigger.clear();
     runs.values().forEach(Step::abort);
     reconciler.clear(settled -> checkEverything(settled.errors()));
@@ -298,15 +300,47 @@ public final class PlanRunner {
   private void strikeAfter(FaultStep step, Duration delay) {
     Step run = runs.get(step.id());
     if (run != null) {
-      schedule(delay, run::strike);
+      schedule(delay, () -> clock.inject(run::strike));
     }
   }
 
   /** Runs {@code task} after {@code delay}, unless all faults are healed first. */
-  void schedule(Duration delay, Runnable task) {
-    if (!stopped) {
-      timers.add(loop.after(delay.toNanos(), task));
+  public void schedule(Duration delay, Runnable task) {
+    clock.after(delay.toNanos(), task);
+  }
+
+  /**
+   * Postpones the plan, by at most {@code max}, if {@code condition} holds when its first fault is
+   * due.
+   */
+  public void postponeWhile(BooleanSupplier condition, Duration max) {
+    clock.postponeWhile(condition, max);
+  }
+
+  /**
+   * Repeats the plan's timed faults every {@code period} until all are healed, so that they
+   * accompany an upgrade that outlasts the plan. Must be called on the loop.
+   */
+  public void repeatFaults(Duration period) {
+    repeatFaults(period, 2);
+  }
+
+  private void repeatFaults(Duration period, int round) {
+    for (FaultStep step : plan.steps()) {
+      if (runs.get(step.id()) instanceof StepRun
+          && step.trigger() instanceof Trigger.At(Duration since)) {
+        FaultStep copy =
+            new FaultStep(
+                step.id() + "#" + round,
+                step.trigger(),
+                step.duration(),
+                step.fault(),
+                step.until());
+        runs.put(copy.id(), create(copy));
+        strikeAfter(copy, since);
+      }
     }
+    schedule(period, () -> repeatFaults(period, round + 1));
   }
 
   /** Schedules the steps that are triggered by {@code event}. */

@@ -61,6 +61,10 @@ final class RestartRun extends Step {
     return corruption == null;
   }
 
+  boolean isRollback() {
+    return isUpgrade() && !isForward();
+  }
+
   private boolean isForward() {
     return step.fault().variant() == UpgradeShape.FORWARD;
   }
@@ -90,6 +94,11 @@ final class RestartRun extends Step {
             skip(fault.targets(), node + " has exited");
           } else if (obstacle.isPresent()) {
             skip(fault.targets(), obstacle.get());
+          } else if (isRollback() && restarts.newVersionTookNoWrite()) {
+            endUnapplied(
+                fault.targets(),
+                Effect.INEFFECTIVE,
+                "called off, because no write succeeded on the new version");
           } else {
             stop(isUpgrade() && condition == NodeCondition.RUNNING);
           }

@@ -58,6 +58,11 @@ public final class Restarts {
   private Optional<String> crashed = Optional.empty();
   private int refusals;
 
+  /** The number of writes that had been acknowledged when the upgrade was complete; 0 before. */
+  private long writesBeforeNewVersion;
+
+  private boolean newVersionTookNoWrite;
+
   Restarts(PlanRunner runner, RestartSettings settings) {
     this.runner = runner;
     this.settings = settings;
@@ -123,10 +128,40 @@ public final class Restarts {
       if (!isBusy && !(isUpgrading && run.isUpgrade())) {
         queue.remove(run);
         running.add(run);
-        run.takeTurn();
+        if (run.isRollback()) {
+          awaitWrite(run, runner.loop.nowNanos() + READY_WITHIN.toNanos());
+        } else {
+          run.takeTurn();
+        }
       }
       isUpgrading |= run.isUpgrade(); // The steps of an upgrade keep their order.
     }
+  }
+
+  /**
+   * Holds a full rollback until the new version has accepted a write. Otherwise the old version
+   * would serve again at the end, and hide that the new one does not work.
+   */
+  private void awaitWrite(RestartRun rollback, long deadlineNanos) {
+    if (rollback.ended()) {
+      return;
+    }
+    boolean lacksWrite =
+        writesBeforeNewVersion > 0 && runner.acknowledgedWrites == writesBeforeNewVersion;
+    if (lacksWrite && crashed.isEmpty() && !newVersionTookNoWrite) {
+      if (runner.loop.nowNanos() < deadlineNanos) {
+        runner.loop.after(
+            PlanRunner.LOOK_EVERY.toNanos(), () -> awaitWrite(rollback, deadlineNanos));
+        return;
+      }
+      newVersionTookNoWrite = true;
+    }
+    rollback.takeTurn();
+  }
+
+  /** Returns whether the rollback is called off, so that the new version has to recover. */
+  boolean newVersionTookNoWrite() {
+    return newVersionTookNoWrite;
   }
 
   private boolean isIdle() {
@@ -136,6 +171,9 @@ public final class Restarts {
   void ended(RestartRun run) {
     queue.remove(run);
     running.remove(run);
+    if (wereAllUpgraded && run.isUpgrade() && !run.isRollback() && writesBeforeNewVersion == 0) {
+      writesBeforeNewVersion = runner.acknowledgedWrites;
+    }
     startNext();
     if (isIdle()) {
       List<CompletableFuture<Boolean>> waiters = List.copyOf(awaitingIdle);

@@ -99,7 +99,12 @@ abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointR
 
   /** Ends a step that was due but cannot be applied. The history records the reason. */
   final void skip(List<String> targets, String reason) {
-    record = new FaultRecord(step.id(), step.fault(), targets, Effect.SKIPPED, reason);
+    endUnapplied(targets, Effect.SKIPPED, reason);
+  }
+
+  /** Like {@link #skip}, but records {@code effect}. An ineffective step forbids VALID. */
+  final void endUnapplied(List<String> targets, Effect effect, String reason) {
+    record = new FaultRecord(step.id(), step.fault(), targets, effect, reason);
     runner.log.started(record);
     reportStopped();
     end();

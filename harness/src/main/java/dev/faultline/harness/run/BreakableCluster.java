@@ -261,7 +261,7 @@ record BreakableCluster(
               + " connect to each other directly, so no proxy can be put between processes. Use --cluster docker, which has a packet filter"
               + (system.image(scenario.cluster().options()).isPresent()
                   ? "."
-                  : ", and specify an image with --image."));
+                  : ", and add 'image' to the system file."));
     }
     List<Requirement> forMembers =
         RunSetup.isAskedFor(StandardFault.MEMBER, scenario)

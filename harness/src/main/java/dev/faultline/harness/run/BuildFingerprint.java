@@ -3,8 +3,6 @@ package dev.faultline.harness.run;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
-import dev.faultline.harness.EnvironmentException;
-import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.ContainerImage;
 import java.io.File;
@@ -47,30 +45,17 @@ public final class BuildFingerprint {
       }
       if (seen.add(List.of(scenario.cluster(), scenario.upgrade()))) {
         try (RunSetup setup = RunSetup.of(scenario)) {
-          ProgramChecksums.of(setup.request())
+          // The first run may build Faultline's own images, from the same sources.
+          List<ContainerImage> images =
+              setup.request().images().stream().filter(image -> image.recipe().isEmpty()).toList();
+          ProgramChecksums.of(setup.request(), images)
               .byFile()
               .forEach((file, sum) -> checksums.add(sum + " " + Path.of(file).getFileName()));
-          checksums.addAll(imageIds(setup.request()));
         }
       }
     }
     files.forEach(file -> checksums.add(ProgramChecksums.checksum(file)));
     checksums.remove(""); // A directory, such as a cache that a test command has created.
     return Hashing.sha256().hashUnencodedChars(checksums.toString()).toString();
-  }
-
-  /** Leaves out Faultline's own images, which the first run may build from the same sources. */
-  private static List<String> imageIds(RunRequest request) {
-    List<ContainerImage> images =
-        request.images().stream().filter(image -> image.recipe().isEmpty()).toList();
-    if (images.isEmpty()) {
-      return List.of();
-    }
-    try {
-      Engine engine = Engine.connect();
-      return images.stream().flatMap(image -> engine.imageId(image.reference()).stream()).toList();
-    } catch (EnvironmentException unused) {
-      return List.of(); // The runs report that there is no engine.
-    }
   }
 }

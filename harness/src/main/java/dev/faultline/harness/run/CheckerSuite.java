@@ -12,6 +12,7 @@ import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.replicas.ReplicaChecker;
+import dev.faultline.harness.scenario.Scenario;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +25,10 @@ import java.util.stream.Stream;
  */
 public record CheckerSuite(Checker promise, List<Checker> others, Duration checkTime) {
 
-  public CheckerSuite(Checker promise, Duration checkTime) {
-    this(promise, Checkers.ofEveryRun(), checkTime);
+  /** Returns the checkers for a run of {@code scenario}, whose workload has {@code checker}. */
+  static CheckerSuite of(Checker checker, Scenario scenario) {
+    return new CheckerSuite(
+        checker, Checkers.ofEveryRun(scenario.faults().requestedKinds()), scenario.checkTime());
   }
 
   /**

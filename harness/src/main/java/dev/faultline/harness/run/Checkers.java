@@ -35,10 +35,10 @@ public final class Checkers {
 
   public static final String TRANSACTIONS = TransactionChecker.NAME;
 
-  static List<Checker> ofEveryRun() {
+  static List<Checker> ofEveryRun(List<String> requestedFaults) {
     return List.of(
         new AssertionsChecker(),
-        new StatsChecker(),
+        new StatsChecker(requestedFaults),
         new RecoveryChecker(),
         new LogsChecker(),
         new ReplicaChecker());
@@ -89,7 +89,7 @@ public final class Checkers {
       case ElectionChecker.NAME -> new ElectionChecker();
       case RulesChecker.NAME -> new RulesChecker();
       default ->
-          ofEveryRun().stream()
+          ofEveryRun(List.of()).stream()
               .filter(checker -> checker.name().equals(name))
               .findFirst()
               .orElseThrow(() -> unknown("checker", name, List.copyOf(descriptions().keySet())));

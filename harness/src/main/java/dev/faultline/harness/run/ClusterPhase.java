@@ -11,6 +11,8 @@ import dev.faultline.harness.loop.BlockingTasks;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.system.DrivenSystem;
+import dev.faultline.harness.system.etcd.EtcdDriver;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.results.RunResults;
 import dev.faultline.results.RunSummary.HarnessHealth;
@@ -218,10 +220,17 @@ record ClusterPhase(
             // How custom clients classify errors is unknown.
             new Result(
                 defects,
-                clients instanceof JetcdClientFactory ? RunReport.etcdErrors() : List.of(),
+                usesEtcdClient(clients) ? RunReport.etcdErrors() : List.of(),
                 version,
                 environment.health(),
                 List.of()));
+  }
+
+  /** A simulator replaces or wraps the system's clients, so their class may not show this. */
+  private boolean usesEtcdClient(ClientFactory clients) {
+    return clients instanceof JetcdClientFactory
+        || (request.system() instanceof DrivenSystem system
+            && system.driver() instanceof EtcdDriver);
   }
 
   /**

@@ -4,7 +4,6 @@ import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.interpreter.Recorder;
-import dev.faultline.harness.run.SimulatedRun.SimulatedEnvironment;
 import dev.faultline.harness.simulation.NodeSnapshot;
 import dev.faultline.harness.simulation.VirtualCluster;
 import dev.faultline.harness.simulation.sites.SourceLines;
@@ -66,7 +65,7 @@ public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
           replayed.add(event);
         };
     var unused =
-        world.awaitUnlessGivenUp(
+        world.awaitUnlessAbandoned(
             new ClusterPhase(
                     request, world, () -> recorder, RunListener.SILENT, new Interruptions(), null)
                 .carryOut());

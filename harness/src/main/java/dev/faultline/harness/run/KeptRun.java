@@ -4,12 +4,10 @@ import dev.faultline.checkers.history.History;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.FileTree;
 import dev.faultline.harness.interpreter.HistoryRecorder;
-import dev.faultline.harness.run.SimulatedRun.SimulatedEnvironment;
 import dev.faultline.results.RunDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -23,8 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class KeptRun {
 
   private final RunRequest request;
-  private final Instant started = Instant.now();
-  private final long startedNanos = System.nanoTime();
+  private final RunStore store;
   private final RunDirectory directory;
   private @Nullable RunReport report;
 
@@ -35,7 +32,8 @@ public final class KeptRun {
    */
   public KeptRun(RunRequest request) throws EnvironmentException {
     this.request = request;
-    this.directory = new RunFiles(request, RunListener.SILENT).createDirectory(started);
+    this.store = new RunStore(request, RunListener.SILENT);
+    this.directory = store.directory();
   }
 
   /**
@@ -65,20 +63,18 @@ public final class KeptRun {
   private Optional<SimulatedRun> execute(
       CompletableFuture<?> end, Predicate<SimulatedRun> isOfInterest, SimulatedData data)
       throws EnvironmentException, IOException {
-    Optional<SimulatedRun.Seen> seen =
-        SimulatedRun.of(
-            request, new SimulatedEnvironment(request, directory.logs(), end).retaining(data), end);
-    if (seen.isEmpty() || seen.get().run().foundNothing() || !isOfInterest.test(seen.get().run())) {
-
+    SimulatedEnvironment environment =
+        new SimulatedEnvironment(request, directory.logs(), end).retaining(data);
+    Optional<RunRecord> record = SimulatedRun.execute(request, environment, end);
+    Optional<SimulatedRun> run = record.map(checked -> SimulatedRun.of(checked, environment));
+    if (run.isEmpty() || run.get().foundNothing() || !isOfInterest.test(run.get())) {
       FileTree.delete(directory.path());
     } else {
-      write(seen.get().run().history());
-      SitesFile.write(directory, seen.get().run().sites());
-      report =
-          new Run(request, RunListener.SILENT)
-              .judge(directory, started, startedNanos, seen.get().cluster(), data);
+      write(run.get().history());
+      SitesFile.write(directory, run.get().sites());
+      report = store.store(record.orElseThrow(), data, false);
     }
-    return seen.map(SimulatedRun.Seen::run);
+    return run;
   }
 
   /**

@@ -315,6 +315,11 @@ record LoadedSystem(
       GivenOptions named = GivenOptions.ofOptions(Map.of(Workloads.WORKLOAD, factory.name()));
       if (missing(catalog.choose(Scenario.resolve(named)).workload(), known).isEmpty()) {
         possible.add(factory.name());
+      } else if (missing(
+              catalog.choose(Scenario.resolve(named.with(Scenario.named("cas"), "0"))).workload(),
+              known)
+          .isEmpty()) {
+        possible.add(factory.name() + " with --cas 0");
       }
     }
     return possible.isEmpty() ? "none of the built-in ones" : String.join(", ", possible);

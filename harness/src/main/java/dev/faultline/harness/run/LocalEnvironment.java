@@ -261,7 +261,11 @@ final class LocalEnvironment implements RunEnvironment {
   @Override
   public HarnessHealth health() {
     RealScheduler.LoopLateness lateness = loop.lateness();
-    return new HarnessHealth(lateness.p99Nanos(), lateness.maxNanos(), gc.longestNanos());
+    return new HarnessHealth(
+        lateness.p99Nanos(),
+        lateness.maxNanos(),
+        gc.longestNanos(),
+        Math.round(tasksPerProcessor()));
   }
 
   /**

@@ -5,7 +5,9 @@ import com.google.common.io.MoreFiles;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.scenario.ClusterSettings;
+import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.file.EtcdSystem;
@@ -31,18 +33,19 @@ import java.util.stream.Stream;
 
 /**
  * The SHA-256 checksums of the files that make up the system under test: its system file, the
- * plugins, and the executables, scripts and jars on the nodes' command lines. Programs that a
- * script starts, shared libraries and container images are not covered.
+ * plugins, the executables, scripts and jars on the nodes' command lines, and the container images.
+ * Programs that a script starts and shared libraries are not covered.
  *
  * <p>A seed reproduces a run only with the same programs, so a run stores their checksums, in the
- * format of sha256sum(1).
+ * format of sha256sum(1). An image's line is a comment for that program.
  *
- * @param byFile the checksums by absolute path
+ * @param byFile the checksums by absolute path, or by "image " and the reference
  */
 public record ProgramChecksums(SortedMap<String, String> byFile) {
 
-  private static final Pattern LINE = Pattern.compile("(\\p{XDigit}{64})  (.+)");
+  private static final Pattern LINE = Pattern.compile("(?:# )?(\\p{XDigit}{64})  (.+)");
   private static final Pattern PATH_LIST = Pattern.compile("[=" + File.pathSeparator + "]");
+  private static final String IMAGE = "image ";
   private static final int ID_DIGITS = 12;
 
   public ProgramChecksums {
@@ -51,6 +54,11 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
 
   /** Computes the checksums of the programs that {@code request} would run now. */
   public static ProgramChecksums of(RunRequest request) {
+    return of(request, request.images());
+  }
+
+  /** Like {@link #of(RunRequest)}, but covers only those of its images that are given. */
+  static ProgramChecksums of(RunRequest request, List<ContainerImage> images) {
     ClusterSettings cluster = request.scenario().cluster();
     NavigableSet<Path> files = new TreeSet<>(cluster.plugins());
     request.scenario().system().file().ifPresent(files::add);
@@ -89,6 +97,15 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
       if (!checksum.isEmpty()) {
         checksums.put(file.toAbsolutePath().normalize().toString(), checksum);
       }
+    }
+    try {
+      for (ContainerImage image : images) {
+        Engine.connect()
+            .imageId(image.reference())
+            .ifPresent(id -> checksums.put(IMAGE + image.reference(), id.replace("sha256:", "")));
+      }
+    } catch (EnvironmentException unused) {
+      // Starting the run reports that there is no engine.
     }
     return new ProgramChecksums(checksums);
   }
@@ -160,7 +177,12 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
       Files.writeString(
           run.checksums(),
           byFile.entrySet().stream()
-              .map(entry -> entry.getValue() + "  " + entry.getKey() + "\n")
+              .map(entry ->
+                  (entry.getKey().startsWith(IMAGE) ? "# " : "")
+                      + entry.getValue()
+                      + "  "
+                      + entry.getKey()
+                      + "\n")
               .collect(Collectors.joining()));
     }
   }

@@ -58,7 +58,7 @@ public final class Reanalysis {
     List<CheckResult> results;
     try (StoredGuarantee promise = StoredGuarantee.of(scenario, directory, remarks)) {
       results =
-          new CheckerSuite(promise.checker(), scenario.checkTime())
+          CheckerSuite.of(promise.checker(), scenario)
               .check(new Recording(history, directory.logs()));
     }
     Verdict verdict = CheckerSuite.verdict(results, history);

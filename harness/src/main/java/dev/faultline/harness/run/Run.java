@@ -1,8 +1,6 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Recording;
-import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.history.HistoryFormatException;
 import dev.faultline.checkers.history.HistoryReader;
@@ -10,15 +8,11 @@ import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.interpreter.HistoryRecorder;
 import dev.faultline.harness.interpreter.Recorder;
-import dev.faultline.harness.run.SimulatedRun.SimulatedEnvironment;
-import dev.faultline.results.ExitCode;
 import dev.faultline.results.RunDirectory;
 import dev.faultline.results.compare.MetricsCollector;
 import dev.faultline.results.compare.RunFigure;
-import dev.faultline.results.text.FullDisk;
 import java.io.IOException;
-import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +20,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes one run, from the cleanup after earlier runs to the verdict.
+ * A run that is stored in a directory, from the cleanup after earlier runs to the report.
  *
  * <p>{@link #execute} is called once and blocks. Meanwhile {@link #interrupt} may be called from
  * any thread. The cluster is stopped regardless of how {@code execute} ends.
@@ -74,29 +68,30 @@ public final class Run {
   }
 
   private RunReport execute(SimulatedData data) throws EnvironmentException, IOException {
-    Instant started = Instant.now();
-    long startedNanos = System.nanoTime();
+
     RunFiles files = new RunFiles(request, listener);
     if (!isSimulated()) {
       files.sweep();
     }
-    RunDirectory directory = files.createDirectory(started);
+    RunStore store = new RunStore(request, listener);
+    RunDirectory directory = store.directory();
     listener.started(directory.path());
-    ClusterPhase.Result seen;
-    try (RunEnvironment environment =
-        isSimulated()
-            ? new SimulatedEnvironment(request, directory.logs()).retaining(data)
-            : new LocalEnvironment(request, directory, interruptions)) {
-      seen =
-          environment.await(
-              new ClusterPhase(
-                      request,
-                      environment,
-                      () -> openHistory(directory),
-                      listener,
-                      interruptions,
-                      metrics)
-                  .carryOut());
+    List<String> chaosWarnings = new ArrayList<>();
+    RunRecord run;
+    try {
+      RunEnvironment environment =
+          isSimulated()
+              ? new SimulatedEnvironment(request, directory.logs()).retaining(data)
+              : new LocalEnvironment(request, directory, interruptions);
+      RunExecutor.RecordingSource recording =
+          () -> {
+            chaosWarnings.addAll(ChaosSource.addTo(directory, request.scenario()));
+            return new Recording(read(directory), directory.logs());
+          };
+      run =
+          new RunExecutor(request, listener, interruptions, metrics, Optional.empty())
+              .execute(environment, () -> openHistory(directory), recording)
+              .orElseThrow();
       figures = environment::figures;
       SitesFile.write(directory, environment.callSites());
     } catch (EnvironmentException e) {
@@ -105,13 +100,10 @@ public final class Run {
         var unused = files.trimData(directory);
       }
       throw e;
-    } finally {
-      listener.ended();
     }
-    List<String> complaints = ChaosSource.addTo(directory, request.scenario());
-    RunReport report = judge(directory, started, startedNanos, seen, data);
-    if (!complaints.isEmpty()) {
-      report = report.with("chaos", String.join("; ", complaints));
+    RunReport report = store.store(run, data, interruptions.isInterrupted());
+    if (!chaosWarnings.isEmpty()) {
+      report = report.with("chaos", String.join("; ", chaosWarnings));
       report.store();
     }
     return report;
@@ -125,64 +117,6 @@ public final class Run {
    */
   public Map<RunFigure, Double> figures(History history) {
     return figures.apply(history);
-  }
-
-  /** Checks the history in {@code directory} and stores the results there. */
-  RunReport judge(
-      RunDirectory directory,
-      Instant started,
-      long startedNanos,
-      ClusterPhase.Result seen,
-      SimulatedData data)
-      throws IOException {
-    RunFiles files = new RunFiles(request, listener);
-    CheckerSuite checkers =
-        new CheckerSuite(request.workload().checker(), request.scenario().checkTime());
-    listener.phase("checking");
-    History history = read(directory);
-    List<CheckResult> results = checkers.check(new Recording(history, directory.logs()));
-    listener.ended();
-    Duration took = Duration.ofNanos(System.nanoTime() - startedNanos);
-    Verdict verdict =
-        CheckerSuite.verdict(results, history, seen.clientDefects(), interruptions.loss());
-    boolean keepsSome = !(verdict instanceof Verdict.Valid) && !request.keepData();
-    if (keepsSome || request.keepData()) {
-      data.copyTo(directory, listener);
-    }
-    RunFacts facts =
-        new RunFacts(
-            request.scenario(),
-            request.system().name(),
-            Optional.of(request.links().word()),
-            seen.systemVersion(),
-            request.plan().kinds(),
-            VERSION,
-            started,
-            took,
-            seen.health(),
-            request.again(),
-            keepsSome ? files.trimData(directory) : Optional.empty(),
-            seen.errorTable());
-    ExitCode code =
-        interruptions.isInterrupted() && !(verdict instanceof Verdict.Invalid)
-            ? ExitCode.INTERRUPTED
-            : ExitCode.of(verdict);
-    RunReport report =
-        DeterminismWarning.add(
-            new RunReport(facts, directory, history, results, verdict, code),
-            seen.nondeterminism());
-    try {
-      ProgramChecksums.of(request).write(directory);
-      report.store();
-    } catch (IOException e) {
-      report =
-          report.and(
-              Verdict.unknown(FullDisk.named("the results cannot be written: " + e.getMessage())));
-    }
-    if (report.verdict() instanceof Verdict.Valid && !request.keepData()) {
-      files.deleteData(directory);
-    }
-    return report;
   }
 
   private boolean isSimulated() {

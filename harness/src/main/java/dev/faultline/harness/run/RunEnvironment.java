@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -34,6 +35,14 @@ interface RunEnvironment extends AutoCloseable {
    *     likewise
    */
   <T> T await(CompletionStage<T> stage) throws EnvironmentException, IOException;
+
+  /**
+   * Like {@link #await}, but returns empty if the run is abandoned, which only a simulation can be.
+   */
+  default <T> Optional<T> awaitUnlessAbandoned(CompletionStage<T> stage)
+      throws EnvironmentException, IOException {
+    return Optional.of(await(stage));
+  }
 
   /**
    * Returns the executor for blocking tasks. By default they run inline, since nothing blocks in

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Sets;
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.OutcomeCounts;
@@ -27,6 +28,7 @@ import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +99,10 @@ final class RunLifecycle {
   private final Set<String> refusingDamage = new LinkedHashSet<>();
 
   private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
+
+  /** How the writes have ended so far. */
+  private final Set<EventType> writeOutcomes = EnumSet.noneOf(EventType.class);
+
   private boolean recovered;
   private boolean stopped;
   private final CompletableFuture<Boolean> stopping = new CompletableFuture<>();
@@ -123,6 +129,9 @@ final class RunLifecycle {
         event -> {
           if (!event.isNemesis()) {
             completions.merge(event.type(), 1L, Long::sum);
+            if (event.type() != EventType.INVOKE && OutcomeCounts.isWrite(event.f())) {
+              writeOutcomes.add(event.type());
+            }
           }
           // A node that refuses its rollback very late may still be restarting.
           if (!over || !event.isNemesis()) {
@@ -178,7 +187,7 @@ final class RunLifecycle {
     this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, watch));
     this.supervisor =
         new Supervisor(
-            request.startStages(),
+            request.restartStages(),
             scheduler,
             cluster,
             watch,
@@ -371,16 +380,27 @@ final class RunLifecycle {
           () -> startFaultsAfterSuccess(deadlineNanos, clients, over));
       return;
     }
+    Duration duration = request.scenario().load().duration();
+    nemesis.postponeWhile(
+        () ->
+            completions.containsKey(EventType.OK)
+                && !writeOutcomes.isEmpty()
+                && !writeOutcomes.contains(EventType.OK),
+        Comparators.min(FIRST_SUCCESS_WITHIN, duration));
     var unused = nemesis.begin();
     if (request.plan().waitsForWrites()) {
       filler.start();
     }
-    scheduler.after(request.scenario().load().duration().toNanos(), () -> over.complete(null));
+    nemesis.schedule(duration, () -> over.complete(null));
   }
 
   /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */
   private CompletionStage<?> awaitRestarts() {
-    return CompletableFuture.anyOf(nemesis.restarts().idle().toCompletableFuture(), stopping);
+    CompletableFuture<?> idle = nemesis.restarts().idle().toCompletableFuture();
+    if (!idle.isDone() && request.upgrade().isPresent()) {
+      nemesis.repeatFaults(request.scenario().load().duration());
+    }
+    return CompletableFuture.anyOf(idle, stopping);
   }
 
   private CompletionStage<?> heal() {

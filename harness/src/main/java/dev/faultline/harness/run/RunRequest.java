@@ -6,6 +6,7 @@ import dev.faultline.harness.cluster.LinkBackend;
 import dev.faultline.harness.cluster.ManagedCluster;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.compose.ComposedSystem;
+import dev.faultline.harness.compose.RestartPolicy;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.ClusterFaults;
 import dev.faultline.harness.nemesis.CustomFaults;
@@ -80,6 +81,28 @@ public record RunRequest(
     return scenario.cluster().kind() == ClusterKind.EXISTING
         ? List.of()
         : system.startStages(scenario.cluster().nodeNames());
+  }
+
+  /**
+   * Returns the stages whose order a restart must respect. Compose services are started by their
+   * cluster, so each gets a stage here. A restart policy takes the place of supervision.
+   */
+  List<StartStage> restartStages() {
+    if (!(system instanceof ComposedSystem composed)) {
+      return startStages();
+    }
+    return composed.services().values().stream()
+        .filter(service -> scenario.cluster().nodeNames().contains(service.name()))
+        .map(service ->
+            new StartStage(
+                service.name(),
+                "",
+                List.of(service.name()),
+                service.restart().condition() == RestartPolicy.Condition.NONE
+                    ? List.copyOf(service.startsAfter().keySet())
+                    : List.of(),
+                List.of()))
+        .toList();
   }
 
   private BreakableCluster breakable() {

@@ -2,7 +2,9 @@ package dev.faultline.harness.run;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
+import dev.faultline.results.ExitCode;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
@@ -21,6 +23,8 @@ import java.util.concurrent.Future;
  * next run and what they keep of it. All methods may be called from any thread.
  */
 public final class RunSeries {
+
+  private static final int MAX_REPLACEMENTS = 3;
 
   private final Set<Run> underWay = ConcurrentHashMap.newKeySet();
   private volatile boolean interrupted;
@@ -97,6 +101,18 @@ public final class RunSeries {
     } finally {
       underWay.remove(run);
     }
+  }
+
+  /**
+   * Returns the seed with which to replace a run; empty if its result is final. Only an
+   * inconclusive run is replaced, and only {@value #MAX_REPLACEMENTS} times.
+   *
+   * @param replaced how often the run has been replaced already
+   */
+  public static Optional<Seed> replacement(Seed seed, ExitCode result, int replaced) {
+    return result == ExitCode.UNKNOWN && replaced < MAX_REPLACEMENTS
+        ? Optional.of(seed.fork("replacement"))
+        : Optional.empty();
   }
 
   /** Cleanly stops the runs in progress, and prevents further runs from starting. */

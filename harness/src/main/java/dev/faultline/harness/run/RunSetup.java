@@ -127,7 +127,7 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
             .filter(unused -> named.provisional().isPresent())
             .orElseGet(() -> cluster.plan(links, remarks));
     if (upgrade.isPresent()) {
-      plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links), remarks);
+      plan = upgrades.plan(plan, upgrade.get(), cluster.supported(links));
     }
     Workload workload = workload(chosen.workload(), system);
     checkSkippedOperations(workload, scenario.load().skipped());

@@ -114,7 +114,7 @@ public final class StandingCluster implements AutoCloseable {
     this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, restartWatch));
     this.supervisor =
         new Supervisor(
-            request.startStages(),
+            request.restartStages(),
             scheduler,
             cluster,
             restartWatch,

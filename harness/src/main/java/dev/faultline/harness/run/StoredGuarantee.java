@@ -99,7 +99,7 @@ public record StoredGuarantee(Checker checker, URLClassLoader plugins) implement
     if (!Files.exists(directory.resultsJson())) {
       return Optional.empty();
     }
-    List<String> ofEveryRun = Checkers.ofEveryRun().stream().map(Checker::name).toList();
+    List<String> ofEveryRun = Checkers.ofEveryRun(List.of()).stream().map(Checker::name).toList();
     return RunResults.read(directory.resultsJson()).checks().stream()
         .filter(check -> !ofEveryRun.contains(check.checker()))
         .map(RunResults.Check::result)

@@ -17,8 +17,9 @@ import java.util.function.Supplier;
 
 /**
  * Starts a node again if it exits during its own restart, as a service manager would. This applies
- * only to roles that start {@code after} others. Such a program may rightly exit if a dependency is
- * unavailable when it starts, but faults restart nodes in any order.
+ * only to roles that start {@code after} others, and Compose services with {@code depends_on}. Such
+ * a program may rightly exit if a dependency is unavailable when it starts, but faults restart
+ * nodes in any order.
  *
  * <p>An exit is tolerated until the node has been healthy for a few checks. If it keeps exiting
  * although its dependencies are healthy and no fault is active, its next exit is a finding.

@@ -197,12 +197,10 @@ final class UpgradeSetup {
   }
 
   /** Returns {@code plan} with the steps of {@code upgrade}, unless the user gave the plan. */
-  FaultPlan plan(FaultPlan plan, Upgrade upgrade, SupportedFaults supported, List<String> remarks) {
+  FaultPlan plan(FaultPlan plan, Upgrade upgrade, SupportedFaults supported) {
     if (cluster.given().isPresent()) {
       Set<String> named = plan.nodesOf(StandardFault.UPGRADE);
-      if (named.isEmpty()) {
-        remarks.add("--upgrade-to is ignored: the plan has no upgrade steps");
-      } else if (!upgrade.nodes().containsAll(named)) {
+      if (!upgrade.nodes().containsAll(named)) {
         throw new UserError(
             "plan", "--upgrade-to applies only to " + String.join(", ", upgrade.nodes()));
       }

@@ -39,6 +39,13 @@ public record FaultSettings(
     List<String> corruptFiles,
     List<FailpointText> failpoints) {
 
+  /** Returns the names of the kinds in {@code --faults}; none if a plan replaces them. */
+  public List<String> requestedKinds() {
+    return plan.isPresent()
+        ? List.of()
+        : kinds.stream().map(spec -> spec.kind().word()).distinct().toList();
+  }
+
   /** Returns whether {@code --corrupt-files} allows damage to the file at a relative path. */
   public Predicate<String> corruptible() {
     List<PathMatcher> globs = corruptFiles.stream().map(FaultSettings::glob).toList();

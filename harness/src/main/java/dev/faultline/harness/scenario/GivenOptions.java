@@ -7,6 +7,7 @@ import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.compose.ComposeFile;
 import dev.faultline.harness.scenario.GivenOptions.Given;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.results.RunDirectory;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -223,6 +224,32 @@ public record GivenOptions(Map<ScenarioKey<?>, Given> options) {
   /** Returns the value given for {@code key}; empty if it is missing or blank. */
   public Optional<String> text(ScenarioKey<?> key) {
     return Optional.ofNullable(options.get(key)).flatMap(Given::optional);
+  }
+
+  /**
+   * Returns the file, line and column at which {@code key} was set; empty if it was not set in a
+   * file.
+   */
+  public Optional<String> filePosition(ScenarioKey<?> key) {
+    return Optional.ofNullable(places().get(key.word()));
+  }
+
+  /**
+   * Returns the keys for which the user has chosen a value. That excludes keys that are turned off,
+   * and those of a run's stored scenario, which lists every key.
+   */
+  public List<ScenarioKey<?>> chosenKeys() {
+    List<ScenarioKey<?>> chosen = new ArrayList<>();
+    options.forEach((key, given) -> {
+      RunDirectory run = new RunDirectory(given.beside());
+      boolean isStored =
+          given.where().contains(run.scenarioYaml().getFileName() + ":")
+              && Files.exists(run.planJson());
+      if (!isStored && given.optional().isPresent() && key.isSetIn(this)) {
+        chosen.add(key);
+      }
+    });
+    return chosen;
   }
 
   /** Returns the file, line and column of each key that was set in a file, by key name. */

@@ -402,9 +402,6 @@ public record Scenario(
 
   /**
    * Returns a warning for each key in {@code given} that has no effect because of another option.
-   *
-   * @param given the keys set on the command line. Keys from files are exempt, because a file may
-   *     list every key, as a run's stored scenario does
    */
   public List<String> unused(Collection<ScenarioKey<?>> given) {
     return given.stream()

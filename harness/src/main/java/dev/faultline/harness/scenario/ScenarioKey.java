@@ -208,6 +208,11 @@ public record ScenarioKey<T>(
     return equals(SimulatorFaultOptions.WITH) || equals(SimulatorFaultOptions.WITHOUT);
   }
 
+  /** Returns whether {@code all} gives this key a value other than false or an empty one. */
+  boolean isSetIn(GivenOptions all) {
+    return !writer.apply(read(all)).isEmpty();
+  }
+
   T read(GivenOptions all) {
     GivenOptions.Given given = all.given(this);
     try {

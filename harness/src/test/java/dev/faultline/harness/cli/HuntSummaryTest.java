@@ -43,13 +43,9 @@ class HuntSummaryTest {
 
   @Tag("nightly")
   @Test
-  void ignoredOptionsAreReportedAndDoNotChangeTheRuns() {
-    JsonNode plain = json(hunt(SHORT + " --runs=4 --json"));
-    Ran withHosts = hunt(SHORT + " --runs=4 --json --hosts=a,b --cluster=simulated");
-
-    assertThat(withHosts.status()).isZero();
-    assertThat(withHosts.err()).contains("--hosts is ignored").doesNotContain("--cluster");
-    assertThat(json(withHosts).get("exercised")).isEqualTo(plain.get("exercised"));
+  void optionsForRealNodesAreRefused() {
+    assertThat(hunt(SHORT + " --runs=1 --cluster=simulated").status()).isZero();
+    assertThat(hunt("--hosts=a,b").err()).contains("hunts always run in simulation");
     assertThat(hunt("--cluster=docker").status()).isEqualTo(254);
   }
 

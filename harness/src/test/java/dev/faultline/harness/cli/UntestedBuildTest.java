@@ -62,6 +62,67 @@ class UntestedBuildTest {
     assertThat(ran.err()).containsIgnoringWhitespaces(message);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "run --hosts=a, requires --cluster ssh",
+    "run --endpoints=127.0.0.1:1, requires --cluster existing",
+    "run --with=leader-churn, requires --cluster simulated",
+    "run --upgrade-rollback=full, requires --upgrade-to",
+    "run --cluster=simulated --with=thread-stalls, does not have thread-stalls",
+    "run --cluster=existing --endpoints=127.0.0.1:1 --nodes=3, is one node",
+    "hunt --upgrade-rollback=full, requires --upgrade-to",
+    "'compare --systems=raft,paxos --hosts=a', requires --cluster ssh",
+    "campaign nightly --hosts=a, requires --cluster ssh"
+  })
+  void anOptionThatNoRunWouldTestIsRefused(String command, String message) {
+    Ran ran = start(command);
+
+    assertThat(ran.status()).isEqualTo(254);
+    assertThat(ran.err()).containsIgnoringWhitespaces("would have no effect", message);
+  }
+
+  @Test
+  void fileKeysAreCheckedLikeOptions() throws IOException {
+    assertThat(campaign(SMALL + "hosts: a", "").err())
+        .containsIgnoringWhitespaces("small.yaml:6", "would have no effect");
+
+    Ran overridden = campaign(SMALL + "hosts: a\ntxn-length: 2", "--cluster=simulated");
+
+    assertThat(overridden.status()).isZero();
+    assertThat(overridden.err())
+        .containsIgnoringWhitespaces("'hosts' is ignored", "'txn-length' is ignored");
+    assertThat(last().campaign().outcomes().getFirst().again()).doesNotContain("--hosts");
+  }
+
+  @Test
+  void aFaultThatDoesNotFitIntoTheRunForbidsValid() {
+    Ran ran = start("run --cluster=simulated --seed=1 --nodes=3 --duration=100ms --faults=kill");
+
+    assertThat(ran.status()).isEqualTo(2);
+    assertThat(ran.out()).contains("--duration is too short for these faults: kill");
+  }
+
+  @Tag("nightly")
+  @Test
+  void faultsWaitForTheFirstWrite() {
+    Ran ran =
+        start("run --cluster=simulated --duration=10s --workload=set --seed=0x52c32c5636a8065c");
+
+    assertThat(ran.status()).as(ran.out()).isZero();
+  }
+
+  @Tag("nightly")
+  @Test
+  void aComparisonReplacesInconclusiveRounds() throws IOException {
+    Ran ran =
+        start(
+            "compare --systems=raft,paxos --cluster=simulated --runs=1 --rate=50 --duration=1s --seed=1 --plan="
+                + lateFault());
+
+    assertThat(ran.status()).isEqualTo(2);
+    assertThat(ran.out()).containsIgnoringWhitespaces("3 inconclusive rounds got another seed");
+  }
+
   @Test
   void aReleaseCampaignCountsOnlyEntriesThatRunTheProgram() throws IOException {
     CampaignPlan.Planned plan =

@@ -75,7 +75,7 @@ class ComparisonPlanTest {
     for (int round = 1; round <= 8; round++) {
       List<Scenario> runs = new ArrayList<>();
       for (String system : plan.names()) {
-        try (RunSetup run = plan.run(round, system, directory)) {
+        try (RunSetup run = plan.run(plan.seedOf(round), system, directory)) {
           runs.add(run.request().scenario());
         }
       }

@@ -173,6 +173,57 @@ class RestartsTest extends PlansOnACluster {
     assertThat(isLaterExitARefusal).isCompletedWithValue(false);
   }
 
+  private PlanRunner fullRollbackAfterAWrite() {
+    PlanRunner runner =
+        runner(
+            SETTINGS,
+            at("u1", 1, 1, upgrade("n1")),
+            at("u2", 3, 1, upgrade("n2")),
+            at("u3", 5, 1, rollBack("n1")));
+    runner.writeAcknowledged();
+    return runner;
+  }
+
+  @Test
+  void aFullRollbackWaitsForAWriteOnTheNewVersion() {
+    PlanRunner runner = fullRollbackAfterAWrite();
+    loop.after(Duration.ofSeconds(9).toNanos(), runner::writeAcknowledged);
+
+    assertThat(result(runner).getLast().effect()).isEqualTo(Effect.EFFECTIVE);
+    assertThat(startMillis("u3")).isBetween(9_000L, 9_500L);
+  }
+
+  @Test
+  void aVersionThatTakesNoWriteIsNotRolledBack() {
+    assertThat(result(fullRollbackAfterAWrite()).getLast().effect()).isEqualTo(Effect.INEFFECTIVE);
+    assertThat(cluster.acts).doesNotContain("roll back n1");
+  }
+
+  @Test
+  void otherFaultsAreRepeatedWhileAnUpgradeOutlastsThePlan() {
+    cluster.boot = Duration.ofSeconds(8);
+    PlanRunner runner = runner(SETTINGS, at("u1", 1, 1, upgrade("n1")), at("p", 1, 1, pause("n3")));
+    Duration period = Duration.ofSeconds(3);
+    loop.after(period.toNanos(), () -> runner.repeatFaults(period));
+    loop.after(Duration.ofSeconds(9).toNanos(), runner::healAll);
+
+    result(runner);
+
+    assertThat(startMillis("p#3")).isBetween(7_000L, 7_500L);
+    assertThat(cluster.acts).containsOnlyOnce("upgrade n1");
+  }
+
+  @Test
+  void aPostponedPlanKeepsItsIntervals() {
+    PlanRunner runner = runner(at("a", 1, 1, pause("n1")), at("b", 3, 1, pause("n2")));
+    runner.postponeWhile(() -> true, Duration.ofSeconds(4));
+
+    result(runner);
+
+    assertThat(startMillis("a")).isBetween(5_000L, 5_100L);
+    assertThat(startMillis("b")).isBetween(7_000L, 7_100L);
+  }
+
   @Test
   void onlyADamagedNodeMayExitAndItStaysDown() {
     PlanRunner runner =

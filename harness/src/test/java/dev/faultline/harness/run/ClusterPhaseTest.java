@@ -13,7 +13,6 @@ import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,7 @@ class ClusterPhaseTest {
     VirtualEnvironment environment = run(request);
 
     History history = environment.history();
-    CheckerSuite checkers = new CheckerSuite(request.workload().checker(), Duration.ofSeconds(20));
+    CheckerSuite checkers = CheckerSuite.of(request.workload().checker(), request.scenario());
     List<CheckResult> results = checkers.check(new Recording(history, null));
     assertThat(results).extracting(CheckResult::verdict).containsOnly(Verdict.valid());
     assertThat(environment.lines)

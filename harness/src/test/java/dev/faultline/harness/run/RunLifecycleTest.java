@@ -511,6 +511,7 @@ class RunLifecycleTest {
     List<CheckResult> results =
         new CheckerSuite(
                 new LinearizabilityChecker(Models.named("cas-register").orElseThrow()),
+                Checkers.ofEveryRun(List.of()),
                 Duration.ofSeconds(20))
             .check(new Recording(all, null));
     return CheckerSuite.verdict(results, all);

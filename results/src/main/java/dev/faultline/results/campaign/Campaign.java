@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
+import dev.faultline.results.SeriesEvidence;
 import dev.faultline.results.campaign.CampaignFinding.Identity;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -170,9 +171,26 @@ public record Campaign(
     return List.copyOf(untested);
   }
 
+  /** Describes each configuration whose runs had accepted findings, but tested little else. */
+  List<String> evidenceGaps() {
+    Map<String, SeriesEvidence> tested = new LinkedHashMap<>();
+    for (Cell cell : cells) {
+      RunOutcome outcome = cell.outcome();
+      if (outcome != null && outcome.evidence() != null && (outcome.passed() || accepts(cell))) {
+        tested.merge(cell.place(), outcome.evidence(), SeriesEvidence::and);
+      }
+    }
+    // A conclusive run has had every fault of its configuration.
+    return tested.entrySet().stream()
+        .flatMap(entry ->
+            entry.getValue().gap(List.of()).stream()
+                .map(gap -> "in configuration " + entry.getKey() + ", " + gap))
+        .toList();
+  }
+
   /**
    * Returns the combined exit code of all runs. Runs with only accepted findings count as passed. A
-   * campaign that is unfinished, or has not run every configuration, is UNKNOWN at best.
+   * campaign that is unfinished, or lacks a conclusive run of a configuration, is UNKNOWN at best.
    */
   public ExitCode exitCode() {
     List<ExitCode> codes = new ArrayList<>();
@@ -182,10 +200,9 @@ public record Campaign(
         codes.add(accepts(cell) ? ExitCode.VALID : ExitCode.ofStatus(outcome.exitCode()));
       }
     }
-    if (ended == null || codes.isEmpty() || !untested().isEmpty()) {
-      codes.add(ExitCode.UNKNOWN);
-    }
-    return ExitCode.worst(codes);
+    return SeriesEvidence.verdict(
+        codes,
+        ended == null || codes.isEmpty() || !untested().isEmpty() || !evidenceGaps().isEmpty());
   }
 
   public void write(Path file) throws IOException {

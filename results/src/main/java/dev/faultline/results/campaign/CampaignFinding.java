@@ -76,9 +76,12 @@ public record CampaignFinding(
 
   /** Returns the main finding of the example run, or empty if this is its main finding. */
   Optional<Identity> foundWith() {
-    return Identity.allIn(example).stream()
+    List<Identity> all = Identity.allIn(example);
+    // An earlier release may have stored this finding under a name that now means another.
+    return all.stream()
         .findFirst()
-        .filter(main -> !main.equals(identity) && !identity.earlier().contains(main));
+        .filter(main ->
+            all.contains(identity) ? !main.equals(identity) : !identity.earlier().contains(main));
   }
 
   /**

@@ -70,6 +70,9 @@ public final class CampaignText {
     if (all.stream().noneMatch(status -> status.open() || status == Status.ACCEPTED)) {
       parts.addFirst(runs(campaign));
     }
+    if (verdict(campaign).equals("UNKNOWN")) {
+      campaign.evidenceGaps().stream().findFirst().ifPresent(gap -> parts.add("but " + gap));
+    }
     return String.join(", ", parts);
   }
 
@@ -277,8 +280,8 @@ public final class CampaignText {
     return campaign.label() != null
         ? campaign.label()
         : campaign.cells().stream()
-            .filter(cell -> cell.outcome() != null && cell.outcome().systemVersion() != null)
-            .map(cell -> cell.system() + " " + cell.outcome().systemVersion())
+            .filter(cell -> cell.outcome() != null && !cell.outcome().versions().isEmpty())
+            .map(cell -> cell.system() + " " + cell.outcome().versions())
             .distinct()
             .collect(Collectors.joining(", "));
   }

@@ -8,16 +8,20 @@ import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.assertions.AssertionsChecker;
+import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.FinishedRun;
 import dev.faultline.results.RunSummary;
+import dev.faultline.results.SeriesEvidence;
+import dev.faultline.results.VersionTimeline;
 import dev.faultline.results.text.ScreenStyle;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  *     directory
  * @param assertions for each of the system's own assertions that should be reached in some run,
  *     whether this run reached it
+ * @param evidence null if the run was not checked, or an earlier release stored it
+ * @param upgradedTo the version to which nodes were upgraded; null if none was
  */
 public record RunOutcome(
     String verdict,
@@ -51,7 +57,11 @@ public record RunOutcome(
     @JsonProperty(isRequired = OptBoolean.FALSE)
         @JsonSetter(nulls = Nulls.AS_EMPTY)
         @JsonInclude(Include.NON_EMPTY)
-        Map<String, Boolean> assertions) {
+        Map<String, Boolean> assertions,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
+        @Nullable SeriesEvidence evidence,
+    @JsonProperty(isRequired = OptBoolean.FALSE) @JsonInclude(Include.NON_NULL)
+        @Nullable String upgradedTo) {
 
   /** The verdict of a run that could not be started. */
   public static final String NOT_STARTED = "NOT STARTED";
@@ -65,6 +75,7 @@ public record RunOutcome(
   /** Returns the outcome of a run that was checked. */
   public static RunOutcome of(FinishedRun run, Path campaign, @Nullable String again) {
     RunSummary summary = run.summary();
+    VersionTimeline versions = VersionTimeline.of(FaultWindows.of(run.history()));
     Map<String, Boolean> assertions = new TreeMap<>();
     run.results().forEach(result -> assertions.putAll(AssertionsChecker.reached(result)));
     return new RunOutcome(
@@ -80,7 +91,11 @@ public record RunOutcome(
         seenFrom(campaign, run.directory()),
         again,
         summary.exitCode() == 0 ? null : run.screen(ScreenStyle.STORED),
-        assertions);
+        assertions,
+        SeriesEvidence.of(run.history(), run.results()),
+        versions.periods().stream().anyMatch(VersionTimeline.Period::upgraded)
+            ? versions.label(true)
+            : null);
   }
 
   /**
@@ -114,7 +129,16 @@ public record RunOutcome(
         null,
         null,
         screen,
-        Map.of());
+        Map.of(),
+        null,
+        null);
+  }
+
+  /** Returns the system's version, with the new one after an upgrade; empty if neither is known. */
+  String versions() {
+    return (Objects.requireNonNullElse(systemVersion, "")
+            + (upgradedTo == null ? "" : " upgraded to " + upgradedTo))
+        .strip();
   }
 
   public boolean passed() {

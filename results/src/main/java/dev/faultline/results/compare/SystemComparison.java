@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.results.ExitCode;
 import dev.faultline.results.JsonFiles;
 import dev.faultline.results.compare.ComparedRun.Judged;
+import dev.faultline.results.text.NumberText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -113,6 +114,18 @@ public record SystemComparison(
    */
   private static boolean areSimulated(List<ComparedRun> runs) {
     return runs.stream().anyMatch(run -> run instanceof Judged one && one.summary().isSimulated());
+  }
+
+  /** Returns a copy whose conclusion reports the rounds that were replaced for {@code reasons}. */
+  public SystemComparison afterReplacing(List<String> reasons) {
+    if (reasons.isEmpty()) {
+      return this;
+    }
+    List<String> sentences = new ArrayList<>(conclusion);
+    sentences.add(
+        "%s got another seed; the first because of %s."
+            .formatted(NumberText.count(reasons.size(), "inconclusive round"), reasons.getFirst()));
+    return new SystemComparison(version, sentences, systems, settings, slowdowns, limits, figures);
   }
 
   /**

@@ -231,7 +231,9 @@ class CampaignComparisonTest {
             was.directory(),
             was.again(),
             was.screen(),
-            was.assertions()),
+            was.assertions(),
+            null,
+            null),
         List.of());
   }
 

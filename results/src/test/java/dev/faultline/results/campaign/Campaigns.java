@@ -102,7 +102,9 @@ public final class Campaigns {
         "runs/one",
         "./faultline run --seed 0x07",
         code == 0 ? null : verdict + "  " + what + "\n",
-        Map.of());
+        Map.of(),
+        null,
+        null);
   }
 
   /** Returns the outcome of a run that passed, of a system that asserts something itself. */
@@ -121,6 +123,8 @@ public final class Campaigns {
         passed.directory(),
         passed.again(),
         passed.screen(),
-        reached);
+        reached,
+        null,
+        null);
   }
 }

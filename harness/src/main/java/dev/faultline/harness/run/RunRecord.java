@@ -1,0 +1,16 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.history.History;
+import java.util.List;
+
+/**
+ * What an executed run observed, and its verdict.
+ *
+ * @param history the operations, and the faults with their effects
+ * @param results one for each checker, the workload's first
+ * @param cluster what the history does not contain
+ */
+record RunRecord(
+    History history, List<CheckResult> results, Verdict verdict, ClusterPhase.Result cluster) {}

@@ -1,0 +1,84 @@
+package dev.faultline.harness.run;
+
+import dev.faultline.checkers.Verdict;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.results.ExitCode;
+import dev.faultline.results.RunDirectory;
+import dev.faultline.results.text.FullDisk;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** The directory of one run, in which its results are stored once it has been checked. */
+final class RunStore {
+  private final Instant started = Instant.now();
+  private final long startedNanos = System.nanoTime();
+  private final RunRequest request;
+  private final RunListener listener;
+  private final RunFiles files;
+  private final RunDirectory directory;
+
+  /**
+   * Creates the directory.
+   *
+   * @throws EnvironmentException if results cannot be stored in the request's directory
+   */
+  RunStore(RunRequest request, RunListener listener) throws EnvironmentException {
+    this.request = request;
+    this.listener = listener;
+    this.files = new RunFiles(request, listener);
+    this.directory = files.createDirectory(started);
+  }
+
+  RunDirectory directory() {
+    return directory;
+  }
+
+  /**
+   * Writes the results, the reports and the build's checksums, and keeps or deletes the nodes'
+   * data.
+   */
+  RunReport store(RunRecord run, SimulatedData data, boolean isInterrupted) throws IOException {
+    Verdict verdict = run.verdict();
+    Duration took = Duration.ofNanos(System.nanoTime() - startedNanos);
+    boolean keepsSome = !(verdict instanceof Verdict.Valid) && !request.keepData();
+    if (keepsSome || request.keepData()) {
+      data.copyTo(directory, listener);
+    }
+    RunFacts facts =
+        new RunFacts(
+            request.scenario(),
+            request.system().name(),
+            Optional.of(request.links().word()),
+            run.cluster().systemVersion(),
+            request.plan().kinds(),
+            Run.VERSION,
+            started,
+            took,
+            run.cluster().health(),
+            request.again(),
+            keepsSome ? files.trimData(directory) : Optional.empty(),
+            run.cluster().errorTable());
+    ExitCode code =
+        isInterrupted && !(verdict instanceof Verdict.Invalid)
+            ? ExitCode.INTERRUPTED
+            : ExitCode.of(verdict);
+    RunReport report =
+        DeterminismWarning.add(
+            new RunReport(facts, directory, run.history(), run.results(), verdict, code),
+            run.cluster().nondeterminism());
+    try {
+      ProgramChecksums.of(request).write(directory);
+      report.store();
+    } catch (IOException e) {
+      report =
+          report.and(
+              Verdict.unknown(FullDisk.named("the results cannot be written: " + e.getMessage())));
+    }
+    if (report.verdict() instanceof Verdict.Valid && !request.keepData()) {
+      files.deleteData(directory);
+    }
+    return report;
+  }
+}
