@@ -44,7 +44,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * <p>Each seed is a separate invocation, named after the seed. The system property {@code
  * faultline.seed} overrides all seeds: {@code -Dfaultline.seed=0x2a} runs only that one. If this
  * machine cannot run the cluster because a container engine or the system's executable is missing,
- * the test is skipped with that reason.
+ * the test is skipped with that reason. A missing build that the option {@code program} names fails
+ * it.
  *
  * <p>Each run writes a directory with its report, history and logs under {@code target/faultline},
  * or under the directory named by the system property {@code faultline.runs}. The report is also

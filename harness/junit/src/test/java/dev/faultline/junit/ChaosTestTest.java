@@ -105,8 +105,21 @@ class ChaosTestTest {
 
   static class WithoutItsProgram {
 
-    @ChaosTest(system = "etcd", options = "program=/nowhere/etcd")
+    @ChaosTest(system = "scenarios/not-installed.yaml")
     void isSkipped() {}
+
+    @ChaosTest(system = "etcd", options = "program=/nowhere/etcd")
+    void fails() {}
+  }
+
+  @Test
+  void aTestWhoseNamedBuildIsMissingFails() {
+    kit(WithoutItsProgram.class)
+        .execute()
+        .testEvents()
+        .failed()
+        .assertEventsMatchExactly(
+            event(test("fails"), finishedWithFailure(instanceOf(NotReadyException.class))));
   }
 
   @Test
@@ -116,7 +129,8 @@ class ChaosTestTest {
         .containerEvents()
         .skipped()
         .assertEventsMatchExactly(
-            event(skippedWithReason(reason -> reason.contains("not executable: /nowhere/etcd"))));
+            event(
+                skippedWithReason(reason -> reason.contains("not-installed is not on the PATH"))));
   }
 
   /** The runs are over before a fault can strike, so that they prove nothing. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.harness.simulation.bundled.RaftSystem;
 import java.time.Duration;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +66,18 @@ class FaultlineTest {
                 .duration(Duration.ofSeconds(1))
                 .seed("1"));
     assertThat(report.assertValid().history().keyCount()).isEqualTo(3 + 1); // And none.
+  }
+
+  @Test
+  void anInconclusiveRunIsReplacedUnlessItsSeedIsFixed() {
+    Consumer<ScenarioBuilder> tooShort =
+        scenario ->
+            scenario.cluster("simulated").nodes(1).faults("kill").duration(Duration.ofMillis(100));
+
+    assertThat(Faultline.run(tooShort).text()).contains("3 inconclusive runs got another seed");
+    assertThat(Faultline.run(tooShort.andThen(scenario -> scenario.seed("1"))).text())
+        .startsWith("UNKNOWN")
+        .doesNotContain("got another seed");
   }
 
   @Test

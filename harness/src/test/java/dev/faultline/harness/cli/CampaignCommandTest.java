@@ -38,7 +38,7 @@ class CampaignCommandTest {
       cluster: simulated
       seed: 7
       seeds: 2
-      duration: 1s
+      duration: 1500ms
       rate: 50
       nodes: 3
       matrix:

@@ -1,0 +1,4 @@
+name: not-installed
+program: not-installed
+arguments: ["{client}"]
+peers: direct
