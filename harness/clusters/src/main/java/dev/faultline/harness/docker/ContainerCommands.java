@@ -121,7 +121,7 @@ record ContainerCommands(
   @Override
   public RunningCommand start(TestCommand command, Map<String, String> environment) {
     int number = started.incrementAndGet();
-    Map<String, String> all = ProgramOutput.ofCommand(NodeContainer.OUTPUT, number);
+    Map<String, String> all = ProgramOutput.ofCommand(ContainerFactory.OUTPUT, number);
     all.putAll(environment);
     String mark = name + "-" + number;
     all.put(MARK, mark);

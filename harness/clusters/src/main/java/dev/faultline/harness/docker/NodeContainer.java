@@ -1,64 +1,34 @@
 package dev.faultline.harness.docker;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.github.dockerjava.api.DockerClient;
-import com.github.dockerjava.api.command.CreateContainerCmd;
-import com.github.dockerjava.api.command.HealthState;
-import com.github.dockerjava.api.command.HealthStateLog;
 import com.github.dockerjava.api.command.InspectContainerResponse;
-import com.github.dockerjava.api.exception.ConflictException;
 import com.github.dockerjava.api.exception.DockerException;
-import com.github.dockerjava.api.exception.NotFoundException;
-import com.github.dockerjava.api.exception.NotModifiedException;
-import com.github.dockerjava.api.model.Bind;
-import com.github.dockerjava.api.model.HostConfig;
-import com.github.dockerjava.api.model.Mount;
-import com.github.dockerjava.api.model.MountType;
-import com.github.dockerjava.api.model.Volume;
-import com.github.dockerjava.api.model.VolumesFrom;
 import com.google.common.collect.Maps;
 import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.ClusterNode;
 import dev.faultline.harness.commands.CommandRunner;
 import dev.faultline.harness.compose.Service;
-import dev.faultline.harness.compose.ServiceFile;
 import dev.faultline.harness.disk.NodeDisk;
-import dev.faultline.harness.system.ContainerImage;
 import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.NodeCondition;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** The container of one node, with its data, across all restarts of the node. */
+/** The life cycle of one node, across restarts and replacements of its container. */
 final class NodeContainer implements ClusterNode {
-
-  /**
-   * The mount point, inside the container, of the directory from which Faultline reads the
-   * program's output files.
-   */
-  static final String OUTPUT = "/faultline";
 
   private static final int STOP_SECONDS = 3;
 
@@ -66,12 +36,6 @@ final class NodeContainer implements ClusterNode {
   private static final int SHUTDOWN_SECONDS = 30;
 
   private static final Duration CLEANSE_WITHIN = Duration.ofSeconds(2);
-  private static final int PAUSE_ATTEMPTS = 10;
-  private static final long PAUSE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long GONE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(8);
-
-  private static final String HEALTHY = "healthy";
 
   /** One version of the node: its image, and its command for joining the given members. */
   private record Version(Service service, Function<List<String>, Launch> commands) {}
@@ -81,7 +45,7 @@ final class NodeContainer implements ClusterNode {
   private final Pod pod;
   private final String node;
   private final Version original;
-  private final @Nullable Path certificates;
+  private final ContainerFactory factory;
   private final Path log;
   private final ProgramOutput output;
   private final NodeDisk disk;
@@ -91,8 +55,7 @@ final class NodeContainer implements ClusterNode {
   private @Nullable Version upgraded;
   private volatile Version installed;
   private Launch command;
-  private int erasures;
-  private volatile String id;
+  private volatile ContainerHandle container;
   private AllowedExit allowed = AllowedExit.NONE;
   private boolean isWantedDown;
   private volatile @Nullable ContainerIncarnation incarnation;
@@ -121,15 +84,15 @@ final class NodeContainer implements ClusterNode {
     this.original =
         new Version(Objects.requireNonNull(infrastructure.services.get(node), node), commands);
     this.installed = original;
-    this.certificates = certificates;
     this.log = log;
     this.output = new ProgramOutput(log.toAbsolutePath().resolveSibling(""));
     this.disk = disk;
+    this.factory = new ContainerFactory(infrastructure, node, certificates, output, disk);
     this.commandRunner = infrastructure.commands(node, output, this::watchExit);
     this.command = commands.apply(List.of());
     try {
-      this.id = create(command, /* keepsVolumes= */ false);
-      client.renameContainerCmd(id).withName(infrastructure.containerName(node)).exec();
+      this.container = factory.create(original.service(), command);
+      container.rename(infrastructure.containerName(node));
     } catch (DockerException e) {
       throw new IOException("cannot create the container of " + node + ": " + e.getMessage(), e);
     }
@@ -142,123 +105,8 @@ final class NodeContainer implements ClusterNode {
             Objects.requireNonNull(infrastructure.upgradedServices.get(node), node), commands);
   }
 
-  private boolean hasUpgrade() {
-    return !infrastructure.upgradedServices.isEmpty();
-  }
-
   private Service service() {
     return installed.service();
-  }
-
-  /**
-   * Creates an unnamed container and returns its id.
-   *
-   * @param keepsVolumes whether it takes over the anonymous volumes of the current container
-   */
-  private String create(Launch launch, boolean keepsVolumes) throws IOException {
-    output.create(/* withHistories= */ service().usesNames());
-    List<String> environment =
-        launch.with(ProgramOutput.ofNode(OUTPUT)).environment().entrySet().stream()
-            .map(entry -> entry.getKey() + "=" + entry.getValue())
-            .toList();
-    ContainerImage image = service().image();
-    CreateContainerCmd create =
-        client
-            .createContainerCmd(image.reference())
-            .withLabels(infrastructure.labels())
-            .withEnv(environment)
-            .withAttachStdout(true)
-            .withAttachStderr(true)
-            .withHostConfig(hostConfig(output.directory().toString(), keepsVolumes));
-    if (!image.entryPoint().isEmpty()) {
-      create.withEntrypoint(image.entryPoint());
-    }
-    if (!launch.words().isEmpty()) {
-      create.withCmd(launch.words());
-    }
-    service().settings().accept(create);
-    String created = create.exec().getId();
-    if (certificates != null) {
-      client
-          .copyArchiveToContainerCmd(created)
-          .withHostResource(certificates.toString())
-          .withRemotePath("/")
-          .exec();
-    }
-    if (!service().files().isEmpty()) {
-      client
-          .copyArchiveToContainerCmd(created)
-          .withTarInputStream(new ByteArrayInputStream(archive(service().files())))
-          .withRemotePath("/")
-          .exec();
-    }
-    return created;
-  }
-
-  private static byte[] archive(List<ServiceFile> files) throws IOException {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    try (TarArchiveOutputStream tar = new TarArchiveOutputStream(bytes, UTF_8.name())) {
-      tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
-      tar.setBigNumberMode(TarArchiveOutputStream.BIGNUMBER_POSIX);
-      for (ServiceFile file : files) {
-        byte[] content = file.content().getBytes(UTF_8);
-        TarArchiveEntry entry = new TarArchiveEntry(file.target());
-        entry.setSize(content.length);
-        entry.setIds(file.uid(), file.gid());
-        entry.setMode(file.mode());
-        tar.putArchiveEntry(entry);
-        tar.write(content);
-        tar.closeArchiveEntry();
-      }
-    }
-    return bytes.toByteArray();
-  }
-
-  /**
-   * Returns the host configuration. The output directory is passed as a bind where possible,
-   * because, unlike a mount, that also works with a remote engine on which the directory does not
-   * exist. A bind is sent as {@code SOURCE:TARGET}, so a path with a colon needs a mount.
-   */
-  private HostConfig hostConfig(String outputDirectory, boolean keepsVolumes) {
-    HostConfig host = HostConfig.newHostConfig().withNetworkMode("container:" + pod.id());
-    List<Mount> mounts = mounts();
-    if (hasUpgrade()) {
-      // The engine drops an anonymous mount with its first container, even if another one uses it.
-      mounts.replaceAll(mount -> infrastructure.mounts.named(mount, node + "." + erasures));
-    }
-    if (keepsVolumes) { // Those that the image declares, as 'docker compose up' keeps them.
-      host.withVolumesFrom(new VolumesFrom(id));
-    }
-    if (outputDirectory.contains(":")) {
-      mounts.add(
-          new Mount().withType(MountType.BIND).withSource(outputDirectory).withTarget(OUTPUT));
-    } else {
-      host.withBinds(new Bind(outputDirectory, new Volume(OUTPUT)));
-    }
-    return host.withMounts(mounts);
-  }
-
-  private List<Mount> mounts() {
-    List<Mount> mounts = new ArrayList<>();
-    service()
-        .mounts()
-        .forEach(mount ->
-            mounts.add(
-                erasures > 0
-                    ? infrastructure.mounts.resolveErased(mount)
-                    : infrastructure.mounts.resolve(mount)));
-    if (disk.canFail()) {
-      mounts.add(
-          new Mount()
-              .withType(MountType.BIND)
-              .withSource(disk.place().toString())
-              .withTarget(service().image().dataDirectory()));
-    } else if (hasUpgrade() && !service().image().dataDirectory().isEmpty()) {
-      // The container of the next version takes the volume over, which is faster than a copy.
-      mounts.add(
-          new Mount().withType(MountType.VOLUME).withTarget(service().image().dataDirectory()));
-    }
-    return mounts;
   }
 
   @Override
@@ -268,25 +116,7 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public boolean hasReached(Milestone milestone) throws IOException {
-    InspectContainerResponse.ContainerState state = state();
-    boolean runs = Boolean.TRUE.equals(state.getRunning());
-    return switch (milestone) {
-      case STARTED -> true;
-      case HEALTHY -> {
-        if (state.getHealth() == null) {
-          throw new IOException(
-              node
-                  + " has no health check, but another service depends on it with service_healthy; add a 'healthcheck'");
-        }
-        yield HEALTHY.equals(state.getHealth().getStatus());
-      }
-      case COMPLETED -> {
-        if (!runs && !Long.valueOf(0).equals(state.getExitCodeLong())) {
-          throw new IOException(node + " exited with code " + state.getExitCodeLong());
-        }
-        yield !runs;
-      }
-    };
+    return container.hasReached(milestone);
   }
 
   @Override
@@ -302,22 +132,7 @@ final class NodeContainer implements ClusterNode {
 
   @Override
   public boolean reportsHealth() throws IOException {
-    if (isFinishedJob()) {
-      return true;
-    }
-    HealthState health = state().getHealth();
-    if (health == null || health.getStatus() == null || health.getStatus().equals("none")) {
-      return false;
-    }
-    if (!health.getStatus().equals(HEALTHY)) {
-      List<HealthStateLog> checks = Objects.requireNonNullElse(health.getLog(), List.of());
-      throw new IOException(
-          "its health check status is '%s'%s"
-              .formatted(
-                  health.getStatus(),
-                  checks.isEmpty() ? "" : ": " + checks.getLast().getOutput().strip()));
-    }
-    return true;
+    return isFinishedJob() || container.reportsHealth();
   }
 
   /**
@@ -358,7 +173,7 @@ final class NodeContainer implements ClusterNode {
     ContainerIncarnation next =
         new ContainerIncarnation(
             client,
-            id,
+            container.id(),
             node,
             log,
             infrastructure.watch,
@@ -367,9 +182,7 @@ final class NodeContainer implements ClusterNode {
     next.mayEnd(allowed);
     next.listen();
     try {
-      client.startContainerCmd(id).exec();
-    } catch (NotModifiedException unused) {
-      // It is already running.
+      container.start();
     } catch (DockerException e) {
       next.close();
       throw new IOException("cannot start " + node + ": " + e.getMessage(), e);
@@ -388,18 +201,7 @@ final class NodeContainer implements ClusterNode {
       return; // An exit before the kill still counts as unexpected.
     }
     current.markKilled();
-    try {
-      client.killContainerCmd(id).exec();
-    } catch (ConflictException unused) {
-      // It exited just before the kill.
-    }
-    long giveUp = System.nanoTime() + GONE_WITHIN_NANOS;
-    while (isRunning()) {
-      if (System.nanoTime() - giveUp > 0) {
-        throw new IOException("the container of " + node + " is still running after SIGKILL");
-      }
-      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
-    }
+    container.kill();
     disk.nodeIsGone();
   }
 
@@ -422,7 +224,7 @@ final class NodeContainer implements ClusterNode {
     if (disk.canFail()) {
       disk.erase();
     } else {
-      erasures++;
+      factory.discardVolumes();
       replace(command, false);
     }
   }
@@ -450,9 +252,9 @@ final class NodeContainer implements ClusterNode {
     ContainerIncarnation current = incarnation;
     if (current != null && isRunning()) {
       current.markKilled();
-      String stopping = id;
+      ContainerHandle stopping = container;
       // Unlike a plain signal, this respects the image's STOPSIGNAL. It blocks until the exit.
-      infrastructure.later(Duration.ZERO, () -> stop(stopping, SHUTDOWN_SECONDS));
+      infrastructure.later(Duration.ZERO, () -> stopping.stop(SHUTDOWN_SECONDS));
     }
   }
 
@@ -479,7 +281,7 @@ final class NodeContainer implements ClusterNode {
   private ContainerData data() {
     return new ContainerData(
         client,
-        id,
+        container.id(),
         service().image().dataDirectory(),
         ContainerData.sharedMounts(
             node, Maps.transformValues(infrastructure.services, Service::mounts)));
@@ -495,69 +297,28 @@ final class NodeContainer implements ClusterNode {
       last.awaitLog();
     }
     try {
-      String created = create(next, withData && hasUpgrade());
-      if (withData && !hasUpgrade() && !disk.canFail()) {
-        copyData(created);
-      }
-      client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
-      id = created;
+      ContainerHandle created =
+          withData
+              ? factory.createWithData(service(), next, container)
+              : factory.create(service(), next);
+      container.remove();
+      container = created;
       command = next;
-      client.renameContainerCmd(id).withName(infrastructure.containerName(node)).exec();
+      container.rename(infrastructure.containerName(node));
     } catch (DockerException e) {
       throw new IOException("cannot recreate the container of " + node + ": " + e.getMessage(), e);
     }
   }
 
-  private void copyData(String to) throws IOException {
-    String directory = service().image().dataDirectory();
-    InputStream data;
-    try {
-      data = client.copyArchiveFromContainerCmd(id, directory).exec();
-    } catch (NotFoundException unused) {
-      return; // The node has not written any data yet.
-    }
-    try (data) {
-      client
-          .copyArchiveToContainerCmd(to)
-          .withTarInputStream(data)
-          .withRemotePath(directory.substring(0, directory.lastIndexOf('/') + 1))
-          .exec();
-    }
-  }
-
-  /**
-   * Freezes all processes of the container. With cgroups v1, the runtime fails with "unable to
-   * freeze" if a process on a busy machine does not stop promptly, so the call is retried.
-   */
   @Override
   public void pause() throws IOException {
     infrastructure.cleanExits.faultInjected();
-    for (int attempt = 1; ; attempt++) {
-      try {
-        client.pauseContainerCmd(id).exec();
-        return;
-      } catch (DockerException e) {
-        InspectContainerResponse.ContainerState state = state();
-        if (Boolean.TRUE.equals(state.getPaused())) {
-          return;
-        }
-        if (attempt == PAUSE_ATTEMPTS || !Boolean.TRUE.equals(state.getRunning())) {
-          throw new IOException("cannot pause " + node + ": " + e.getMessage(), e);
-        }
-        LockSupport.parkNanos(PAUSE_AGAIN_NANOS);
-      }
-    }
+    container.pause();
   }
 
   @Override
   public void resume() throws IOException {
-    try {
-      client.unpauseContainerCmd(id).exec();
-    } catch (DockerException e) {
-      if (Boolean.TRUE.equals(state().getPaused())) {
-        throw new IOException("cannot resume " + node + ": " + e.getMessage(), e);
-      }
-    }
+    container.resume();
   }
 
   /**
@@ -566,7 +327,7 @@ final class NodeContainer implements ClusterNode {
    */
   @Override
   public NodeCondition condition() throws IOException {
-    InspectContainerResponse.ContainerState state = state();
+    InspectContainerResponse.ContainerState state = container.state();
     if (Boolean.TRUE.equals(state.getPaused())) {
       return NodeCondition.PAUSED;
     }
@@ -591,11 +352,7 @@ final class NodeContainer implements ClusterNode {
   }
 
   private boolean isRunning() {
-    return Boolean.TRUE.equals(state().getRunning());
-  }
-
-  private InspectContainerResponse.ContainerState state() {
-    return client.inspectContainerCmd(id).exec().getState();
+    return container.isRunning();
   }
 
   @Override
@@ -636,21 +393,9 @@ final class NodeContainer implements ClusterNode {
     ContainerIncarnation current = incarnation;
     if (current != null) {
       current.markKilled();
-      stop(id, STOP_SECONDS);
+      container.stop(STOP_SECONDS);
       current.awaitLog();
     }
-    DockerSweeper.remove(client, id);
-  }
-
-  private void stop(String container, int seconds) {
-    try {
-      if (Boolean.TRUE.equals(
-          client.inspectContainerCmd(container).exec().getState().getPaused())) {
-        client.unpauseContainerCmd(container).exec();
-      }
-      client.stopContainerCmd(container).withTimeout(seconds).exec();
-    } catch (NotModifiedException | NotFoundException unused) {
-      // It has already exited.
-    }
+    DockerSweeper.remove(client, container.id());
   }
 }

@@ -1,0 +1,155 @@
+package dev.faultline.harness.docker;
+
+import com.github.dockerjava.api.DockerClient;
+import com.github.dockerjava.api.command.HealthState;
+import com.github.dockerjava.api.command.HealthStateLog;
+import com.github.dockerjava.api.command.InspectContainerResponse;
+import com.github.dockerjava.api.exception.ConflictException;
+import com.github.dockerjava.api.exception.DockerException;
+import com.github.dockerjava.api.exception.NotFoundException;
+import com.github.dockerjava.api.exception.NotModifiedException;
+import dev.faultline.harness.cluster.ClusterNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Controls and inspects one container through the engine's API.
+ *
+ * @param node the name of its node, for error messages
+ */
+record ContainerHandle(DockerClient client, String id, String node) {
+
+  private static final int PAUSE_ATTEMPTS = 10;
+  private static final long PAUSE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long GONE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(8);
+
+  private static final String HEALTHY = "healthy";
+
+  boolean isRunning() {
+    return Boolean.TRUE.equals(state().getRunning());
+  }
+
+  InspectContainerResponse.ContainerState state() {
+    return client.inspectContainerCmd(id).exec().getState();
+  }
+
+  boolean hasReached(ClusterNode.Milestone milestone) throws IOException {
+    InspectContainerResponse.ContainerState state = state();
+    boolean runs = Boolean.TRUE.equals(state.getRunning());
+    return switch (milestone) {
+      case STARTED -> true;
+      case HEALTHY -> {
+        if (state.getHealth() == null) {
+          throw new IOException(
+              node
+                  + " has no health check, but another service depends on it with service_healthy; add a 'healthcheck'");
+        }
+        yield HEALTHY.equals(state.getHealth().getStatus());
+      }
+      case COMPLETED -> {
+        if (!runs && !Long.valueOf(0).equals(state.getExitCodeLong())) {
+          throw new IOException(node + " exited with code " + state.getExitCodeLong());
+        }
+        yield !runs;
+      }
+    };
+  }
+
+  /** Returns whether the container has a health check, and throws unless that check passes. */
+  boolean reportsHealth() throws IOException {
+    HealthState health = state().getHealth();
+    if (health == null || health.getStatus() == null || health.getStatus().equals("none")) {
+      return false;
+    }
+    if (!health.getStatus().equals(HEALTHY)) {
+      List<HealthStateLog> checks = Objects.requireNonNullElse(health.getLog(), List.of());
+      throw new IOException(
+          "its health check status is '%s'%s"
+              .formatted(
+                  health.getStatus(),
+                  checks.isEmpty() ? "" : ": " + checks.getLast().getOutput().strip()));
+    }
+    return true;
+  }
+
+  void start() {
+    try {
+      client.startContainerCmd(id).exec();
+    } catch (NotModifiedException unused) {
+      // It is already running.
+    }
+  }
+
+  /** Sends SIGKILL, and waits for the container to exit. */
+  void kill() throws IOException {
+    try {
+      client.killContainerCmd(id).exec();
+    } catch (ConflictException unused) {
+      // It exited just before the kill.
+    }
+    long giveUp = System.nanoTime() + GONE_WITHIN_NANOS;
+    while (isRunning()) {
+      if (System.nanoTime() - giveUp > 0) {
+        throw new IOException("the container of " + node + " is still running after SIGKILL");
+      }
+      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+    }
+  }
+
+  /**
+   * Freezes all processes of the container. With cgroups v1, the runtime fails with "unable to
+   * freeze" if a process on a busy machine does not stop promptly, so the call is retried.
+   */
+  void pause() throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        client.pauseContainerCmd(id).exec();
+        return;
+      } catch (DockerException e) {
+        InspectContainerResponse.ContainerState state = state();
+        if (Boolean.TRUE.equals(state.getPaused())) {
+          return;
+        }
+        if (attempt == PAUSE_ATTEMPTS || !Boolean.TRUE.equals(state.getRunning())) {
+          throw new IOException("cannot pause " + node + ": " + e.getMessage(), e);
+        }
+        LockSupport.parkNanos(PAUSE_AGAIN_NANOS);
+      }
+    }
+  }
+
+  void resume() throws IOException {
+    try {
+      client.unpauseContainerCmd(id).exec();
+    } catch (DockerException e) {
+      if (Boolean.TRUE.equals(state().getPaused())) {
+        throw new IOException("cannot resume " + node + ": " + e.getMessage(), e);
+      }
+    }
+  }
+
+  /** Sends the image's stop signal, and kills the container if it has not exited in time. */
+  void stop(int timeoutSeconds) {
+    try {
+      if (Boolean.TRUE.equals(state().getPaused())) {
+        client.unpauseContainerCmd(id).exec();
+      }
+      client.stopContainerCmd(id).withTimeout(timeoutSeconds).exec();
+    } catch (NotModifiedException | NotFoundException unused) {
+      // It has already exited.
+    }
+  }
+
+  void rename(String name) {
+    client.renameContainerCmd(id).withName(name).exec();
+  }
+
+  /** Removes the container and its anonymous volumes. */
+  void remove() {
+    client.removeContainerCmd(id).withForce(true).withRemoveVolumes(true).exec();
+  }
+}
