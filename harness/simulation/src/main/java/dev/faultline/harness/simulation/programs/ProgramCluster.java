@@ -2,15 +2,10 @@ package dev.faultline.harness.simulation.programs;
 
 import com.google.common.collect.Maps;
 import com.google.common.io.Closer;
-import dev.faultline.checkers.logs.ExitCause;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.ExternalCommand;
-import dev.faultline.harness.FileTree;
-import dev.faultline.harness.cluster.AllowedExit;
 import dev.faultline.harness.cluster.CapabilityTable;
-import dev.faultline.harness.cluster.FirstStart;
 import dev.faultline.harness.cluster.MemberChanges;
-import dev.faultline.harness.cluster.NodeExit;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.cluster.Upgrade;
 import dev.faultline.harness.commands.CommandFiles;
@@ -26,19 +21,15 @@ import dev.faultline.harness.simulation.sites.CallSites;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.harness.system.ClientEndpoint;
 import dev.faultline.harness.system.FaultedNode;
-import dev.faultline.harness.system.Launch;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.NodeAddresses;
-import dev.faultline.harness.system.ProgramOutput;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
-import dev.faultline.harness.system.TlsFiles;
 import dev.faultline.harness.system.driver.EventLoopHttp;
 import dev.faultline.harness.system.file.HttpMaintenance;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Corruption;
 import dev.faultline.nemeses.Damage;
-import dev.faultline.nemeses.DiskState;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.NodeCondition;
@@ -47,13 +38,10 @@ import dev.faultline.nemeses.Roles;
 import dev.faultline.workloads.client.ClientFactory;
 import java.io.Closeable;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -65,11 +53,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated cluster of unmodified programs. Each node runs on a {@link NodeMachine}, and the
+ * A simulated cluster of unmodified programs. It passes faults to each {@link ProgramNode}. The
  * system's clients and probes run on a {@link ClientHost}.
  */
 public final class ProgramCluster extends VirtualCluster {
@@ -77,146 +64,22 @@ public final class ProgramCluster extends VirtualCluster {
   /** The wall-clock time at which every simulation of programs starts. */
   public static final Instant EPOCH = Instant.parse("2024-01-01T00:00:00Z");
 
-  /** The suffix of a program's output directory. Its data directory has no suffix. */
-  private static final String OUTPUT = ".output";
-
   /** The delay before a membership change that the members have not accepted is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-  /**
-   * The probability that each other node loses power together with the first one. One value is
-   * chosen at random per power failure.
-   */
-  private static final double[] POWER_OF_OTHERS = {0, 0, 0.5, 1};
-
   private final SystemUnderTest system;
-  private final SystemOptions options;
   private final Platform platform;
   private final Surroundings surroundings;
   private final ClientHost clientHost;
   private final ScratchFolder scratch;
-  private final Map<String, Path> assertions = new LinkedHashMap<>();
+  private final NodeProvisioner provisioner;
+  private final LinuxRuntime linux;
   private final Map<String, ProgramNode> nodes = new LinkedHashMap<>();
-  private final RandomGenerator power;
+  private final PowerFailureScope powerFailureScope;
   private final CallSites sites = new CallSites(scheduler, new FailpointTargets());
   private @Nullable MemberChanges members;
-  private @Nullable Upgrade upgrade;
   private SimulatorFaultRates settings;
   private boolean isClosed;
-
-  /** The number of fsyncs by machines that have since been replaced. */
-  private long earlierSyncs;
-
-  /** The machines of Linux nodes and of test commands, or null until one is needed. */
-  private NodePrograms.@Nullable Machines linuxMachines;
-
-  private @Nullable SimulatedSetup setup;
-
-  /** The number of test commands and setup commands that have been started. */
-  private int commandsStarted;
-
-  /** The state of a node that persists across restarts. */
-  final class ProgramNode implements Node {
-
-    final NodeAddresses addresses;
-    final SimulatedClock clock;
-    final MachineFactory factory;
-    NodeMachine machine;
-
-    /** Whether the node has been wiped, and must join the cluster as a new member. */
-    boolean isReplaced;
-
-    NodeCondition condition = NodeCondition.DOWN;
-
-    /** The active faults that may legitimately make the node exit. */
-    final Set<String> faultsThatMayCrash = new LinkedHashSet<>();
-
-    /**
-     * Whether the node has ever lost power. The lost data may cause a failure several restarts
-     * later.
-     */
-    boolean hasLostPower;
-
-    /** Whether the running program has been asked to shut down. */
-    boolean isTerminating;
-
-    boolean isUpgraded;
-
-    ProgramNode(NodeAddresses addresses, SimulatedClock clock, MachineFactory factory)
-        throws EnvironmentException, IOException {
-      this.addresses = addresses;
-      this.clock = clock;
-      this.factory = factory;
-      this.machine = factory.machine(machineSetup(addresses, clock));
-    }
-
-    boolean isOn() {
-      return condition == NodeCondition.RUNNING || condition == NodeCondition.PAUSED;
-    }
-
-    @Override
-    public NodeCondition condition() {
-      return condition;
-    }
-
-    @Override
-    public void start() throws IOException {
-      if (!isOn()) {
-        new ProgramOutput(scratch.path().resolve(addresses.node() + OUTPUT)).rotate();
-        machine.reportCallsTo(sites);
-        machine.start();
-        condition = NodeCondition.RUNNING;
-      }
-    }
-
-    @Override
-    public void kill() throws IOException {
-      machine.kill();
-      condition = NodeCondition.DOWN;
-      isTerminating = false;
-    }
-
-    @Override
-    public void pause() {
-      if (isOn()) {
-        machine.pause();
-        condition = NodeCondition.PAUSED;
-      }
-    }
-
-    @Override
-    public void resume() {
-      if (condition == NodeCondition.PAUSED) {
-        condition = NodeCondition.RUNNING;
-        machine.resume();
-      }
-    }
-
-    @Override
-    public void unplug(boolean isUnplugged) {
-      clientHost.network().unplug(addresses.node(), isUnplugged);
-    }
-
-    @Override
-    public boolean isUnplugged() {
-      return clientHost.network().isUnplugged(addresses.node());
-    }
-
-    @Override
-    public SimulatedClock clock() {
-      return clock;
-    }
-
-    @Override
-    public void setDisk(DiskState state) {
-      machine.setDisk(state);
-    }
-
-    @Override
-    public DiskState disk() {
-      return machine.disk();
-    }
-  }
 
   /**
    * Creates a cluster that has no nodes until {@link #prepare} is called. It owns {@code
@@ -231,13 +94,14 @@ public final class ProgramCluster extends VirtualCluster {
       ScratchFolder scratch) {
     super(surroundings.scheduler(), clientHost.links(), surroundings.events());
     this.system = system;
-    this.options = options;
     this.platform = platform;
     this.surroundings = surroundings;
     this.clientHost = clientHost;
     this.scratch = scratch;
     this.settings = surroundings.settings().calm();
-    this.power = surroundings.chance("power");
+    this.provisioner = new NodeProvisioner(system, options, surroundings, scratch.path());
+    this.linux = new LinuxRuntime(surroundings, clientHost.network(), scratch.path());
+    this.powerFailureScope = new PowerFailureScope(surroundings.chance("power"));
   }
 
   /**
@@ -254,15 +118,15 @@ public final class ProgramCluster extends VirtualCluster {
       plan.addHostsTo(clientHost.network());
       addNodes(plan, factory);
       Set<String> remarks = new LinkedHashSet<>(List.of(remark));
-      nodes.values().forEach(node -> remarks.addAll(node.machine.differences()));
+      nodes.values().forEach(node -> remarks.addAll(node.machine().differences()));
       remarks.forEach(events::progress);
       clientHost.start(
           new ClientHost.Setup(
               plan.clients(),
               Maps.filterKeys(plan.metrics(), node -> system.systemOf(node).servesMetrics()),
               scratch.path().resolve(ClientHost.NAME),
-              output(ClientHost.NAME),
-              log(ClientHost.NAME)));
+              provisioner.createOutput(ClientHost.NAME),
+              provisioner.log(ClientHost.NAME)));
       members = capabilities().contains(Capability.MEMBERS) ? memberChanges() : null;
     } catch (EnvironmentException | IOException | RuntimeException e) {
       try {
@@ -276,51 +140,27 @@ public final class ProgramCluster extends VirtualCluster {
 
   private void addNodes(AddressPlan plan, MachineFactory factory)
       throws EnvironmentException, IOException {
-    Map<String, InetSocketAddress> clients = plan.clients();
-    Map<String, InetSocketAddress> peers = plan.peers();
-    Map<String, InetSocketAddress> metrics = plan.metrics();
-    Map<String, Map<String, Integer>> more = FirstStart.morePorts(system, plan.nodes(), plan::port);
+    ProgramNode.Context context =
+        new ProgramNode.Context(
+            provisioner,
+            factory,
+            clientHost.network(),
+            sites,
+            this::exited,
+            name -> scheduler.post(() -> powerFails(name)));
     for (String name : plan.nodes()) {
-      NodeAddresses addresses =
-          withCertificate(
-              addresses(name, clients, peers, metrics, scratch.path().resolve(name))
-                  .withMorePorts(more));
-      FirstStart.writeFiles(system, addresses, options);
-      Files.createDirectories(surroundings.logs().resolve(name));
+      NodeAddresses addresses = provisioner.provision(name, plan);
       SimulatedClock clock =
           new SimulatedClock(
               surroundings.settings(), surroundings.seed().fork("clock of " + name).random());
-      nodes.put(name, new ProgramNode(addresses, clock, factory));
-      initialize(addresses(name, clients, peers, metrics, Path.of(".")).withMorePorts(more));
+      nodes.put(name, new ProgramNode(addresses, clock, context));
+      provisioner.initializeData(name, plan);
     }
-  }
-
-  /**
-   * Fills the data directory of {@code node}, whose addresses give it as the working directory,
-   * with the result of {@link SystemUnderTest#simulatedInit}.
-   */
-  private void initialize(NodeAddresses node) throws EnvironmentException, IOException {
-    List<String> command = system.simulatedInit(node, options);
-    if (!command.isEmpty()) {
-      Launch ofNode = withPath(node, system.process(node, options));
-      InitialData.of(node.node(), new Launch(command, ofNode.environment()), surroundings.inputs())
-          .copyTo(scratch.path().resolve(node.node()), events);
-    }
-  }
-
-  /** Issues a node's certificate, if the run uses TLS. Disk faults do not reach its directory. */
-  private NodeAddresses withCertificate(NodeAddresses node) throws IOException {
-    if (surroundings.certificates().isEmpty()) {
-      return node;
-    }
-    Path directory = scratch.path().resolve(node.node() + OUTPUT).resolve("tls");
-    surroundings.certificates().get().writeNode(directory, node);
-    return node.withTls(TlsFiles.in(directory.toString()));
   }
 
   private MemberChanges memberChanges() {
     Map<String, NodeAddresses> addresses = new LinkedHashMap<>();
-    nodes.forEach((name, node) -> addresses.put(name, node.addresses));
+    nodes.forEach((name, node) -> addresses.put(name, node.addresses()));
     return new MemberChanges(
         nodes(),
         clientHost.membership(addresses),
@@ -328,107 +168,24 @@ public final class ProgramCluster extends VirtualCluster {
         task -> scheduler.after(RETRY_DELAY.toNanos(), task));
   }
 
-  private NodeMachine.Setup machineSetup(NodeAddresses node, SimulatedClock clock)
-      throws EnvironmentException, IOException {
-    String name = node.node();
-
-    return new NodeMachine.Setup(
-        name,
-        launch(node, false),
-        Path.of(node.dataDirectory()),
-        scratch.path().resolve(name + OUTPUT),
-        log(name),
-        clock,
-        code -> exited(name, code),
-        () -> scheduler.post(() -> powerFails(name)));
-  }
-
-  private Launch launch(NodeAddresses node, boolean isUpgraded)
-      throws EnvironmentException, IOException {
-    Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
-    Launch launch =
-        next == null ? system.process(node, options) : next.system().process(node, next.options());
-    return ProgramOutput.addToSimulated(withPath(node, launch), output(node.node()));
-  }
-
-  private Launch withPath(NodeAddresses node, Launch launch) throws IOException {
-    boolean hasRoles = !system.roles(List.of(node.node())).named().isEmpty();
-    return hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch);
-  }
-
   NodePrograms.Machines linuxMachines() throws EnvironmentException {
-    if (linuxMachines == null) {
-      linuxMachines = NodePrograms.require().begin(surroundings, clientHost.network());
-    }
-    return linuxMachines;
+    return linux.machines();
   }
 
   @Override
   public CommandRunner commands(CommandFiles commands) throws EnvironmentException, IOException {
-    return new SimulatedCommands(
-        commands,
-        linuxMachines(),
-        new SimulatedClock(
-            SimulatorFaultRates.CALM,
-            surroundings.seed().fork("clock of " + CommandFiles.NAME).random()),
-        Files.createDirectory(scratch.path().toRealPath().resolve(CommandFiles.NAME)),
-        () -> ++commandsStarted);
+    return linux.commands(commands);
   }
 
   @Override
   public CompletionStage<ExternalCommand.Result> run(
       List<String> words, Path directory, Duration timeout) {
-    try {
-      if (setup == null) {
-        setup =
-            new SimulatedSetup(
-                linuxMachines(),
-                surroundings,
-                scratch.path().toRealPath().resolve(SimulatedSetup.NAME));
-      }
-      return setup.run(words, directory, timeout, ++commandsStarted);
-    } catch (EnvironmentException | IOException e) {
-      return CompletableFuture.failedFuture(e);
-    }
-  }
-
-  /**
-   * Creates the directory to which a program reports its observations, and returns the environment
-   * variables that point to it. Power failures do not affect this directory.
-   */
-  private Map<String, String> output(String program) throws IOException {
-    Path directory = scratch.path().resolve(program + OUTPUT);
-    Files.createDirectories(directory);
-    assertions.put(program, new ProgramOutput(directory).assertions());
-    return ProgramOutput.ofNode(directory.toString());
+    return linux.runSetup(words, directory, timeout);
   }
 
   @Override
   public Map<String, Path> assertions() {
-    return Collections.unmodifiableMap(assertions);
-  }
-
-  private static NodeAddresses addresses(
-      String name,
-      Map<String, InetSocketAddress> clients,
-      Map<String, InetSocketAddress> peers,
-      Map<String, InetSocketAddress> metrics,
-      Path data) {
-    InetSocketAddress client = Objects.requireNonNull(clients.get(name));
-    return new NodeAddresses(
-        name,
-        client,
-        Objects.requireNonNull(peers.get(name)),
-        Objects.requireNonNull(metrics.get(name)),
-        client,
-        peers,
-        Optional.empty(),
-        data.toString(),
-        clients);
-  }
-
-  private Path log(String node) {
-    return surroundings.logs().toAbsolutePath().resolve(node).resolve("node.log");
+    return provisioner.assertions();
   }
 
   @Override
@@ -447,35 +204,13 @@ public final class ProgramCluster extends VirtualCluster {
 
     @Override
     public CompletionStage<Void> erase(String name) {
-      ProgramNode node = node(name);
-      return perform(
-          "erase " + name,
-          () -> {
-            node.kill();
-            node.isReplaced = true;
-            node.machine.close(); // No power loss may bring the old files back.
-            FileTree.empty(Path.of(node.addresses.dataDirectory()));
-          });
+      return perform("erase " + name, node(name)::erase);
     }
 
-    /**
-     * Starts a node. A replaced node is reconfigured with the current members before each start,
-     * until it has joined.
-     */
     @Override
     public CompletionStage<Void> startJoining(String name, List<String> all) {
-      ProgramNode node = node(name);
       try {
-        if (node.isReplaced && !node.isOn()) {
-          earlierSyncs += node.machine.syncs();
-          NodeAddresses joining = node.addresses.joining(all);
-          FirstStart.writeFiles(system, joining, options);
-          node.machine = node.factory.machine(machineSetup(joining, node.clock));
-          if (node.isUpgraded) {
-            node.machine.install(launch(joining, true));
-          }
-          node.machine.become(settings);
-        }
+        node(name).prepareToJoin(all, settings);
         return start(name).thenCompose(unused -> resume(name));
       } catch (EnvironmentException | IOException e) {
         return CompletableFuture.failedFuture(e);
@@ -491,34 +226,23 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public void prepareUpgrade(Upgrade next) {
-    upgrade = next;
+    provisioner.prepareUpgrade(next);
   }
 
   @Override
   public CompletionStage<Void> terminate(String name) {
-    ProgramNode node = node(name);
-    node.isTerminating = node.isOn();
-    return perform("terminate " + name, node.machine::terminate);
+    return perform("terminate " + name, node(name)::terminate);
   }
 
   @Override
   public CompletionStage<Void> install(String name, boolean isUpgraded) {
     ProgramNode node = node(name);
-    return perform(
-        "change the version of " + name,
-        () -> {
-          try {
-            node.machine.install(launch(node.addresses, isUpgraded));
-            node.isUpgraded = isUpgraded;
-          } catch (EnvironmentException e) {
-            throw new IOException(e.what(), e);
-          }
-        });
+    return perform("change the version of " + name, () -> node.install(isUpgraded));
   }
 
   @Override
   public CompletionStage<Void> backUp(String name, Corruption corruption) {
-    Path data = Path.of(node(name).addresses.dataDirectory());
+    Path data = node(name).dataDirectory();
     return perform("copy the data of " + name, () -> corruption.backUp(data));
   }
 
@@ -529,8 +253,8 @@ public final class ProgramCluster extends VirtualCluster {
     return perform(
             "damage the data of " + name,
             () -> {
-              node.machine.forgetUnsyncedWrites();
-              corruption.apply(Path.of(node.addresses.dataDirectory())).ifPresent(done::add);
+              node.machine().forgetUnsyncedWrites();
+              corruption.apply(node.dataDirectory()).ifPresent(done::add);
             })
         .thenApply(unused -> done.stream().findFirst());
   }
@@ -545,44 +269,14 @@ public final class ProgramCluster extends VirtualCluster {
     return members == null ? super.join(name) : members.join(name);
   }
 
-  /**
-   * Handles a node's exit. An exit that the simulator may have caused is not reported as a crash of
-   * the system.
-   */
   private void exited(String name, int code) {
     ProgramNode node = node(name);
-    // Such a node is restarted when the disk recovers or the fault ends.
-    boolean isExcused =
-        node.machine.hasDiskRefused()
-            || node.isTerminating
-            || AllowedExit.during(node.faultsThatMayCrash).includes(code);
-    perform(
-        "handle the exit of " + name,
-        () -> {
-          node.kill();
-          if (!isExcused) {
-            node.condition = NodeCondition.EXITED;
-            reportExit(name, code);
-          }
-        });
-  }
-
-  private void reportExit(String name, int code) {
-    ProgramNode node = node(name);
-    String missed = node.machine.missed();
-    if (missed == null) {
-      events.exited(new NodeExit(name, code, node.hasLostPower ? ExitCause.AFTER_POWER_LOSS : ""));
-    } else {
-      events.lost(RefusalMessage.of(name, code, missed, log(name)));
-    }
+    perform("handle the exit of " + name, () -> node.handleExit(code, events));
   }
 
   @Override
   public CompletionStage<Void> mayEnd(String name, String fault, boolean may) {
-    var unused =
-        may
-            ? node(name).faultsThatMayCrash.add(fault)
-            : node(name).faultsThatMayCrash.remove(fault);
+    node(name).allowExit(fault, may);
     return CompletableFuture.completedFuture(null);
   }
 
@@ -591,7 +285,7 @@ public final class ProgramCluster extends VirtualCluster {
     boolean runs = node(name).isOn();
     return CompletableFuture.completedFuture(
         new FaultedNode(
-            node(name).addresses.among(roles().of(name).nodes()),
+            node(name).addresses().among(roles().of(name).nodes()),
             Map.of(),
             runs,
             clientHost.tls()));
@@ -617,10 +311,10 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public CompletionStage<NodeCondition> condition(String name) {
     return members == null || members.isSettled(name)
-        ? CompletableFuture.completedFuture(node(name).condition)
+        ? CompletableFuture.completedFuture(node(name).condition())
         : members
             .hasVote(name)
-            .thenApply(votes -> votes ? node(name).condition : NodeCondition.ABSENT);
+            .thenApply(votes -> votes ? node(name).condition() : NodeCondition.ABSENT);
   }
 
   /**
@@ -628,17 +322,12 @@ public final class ProgramCluster extends VirtualCluster {
    * restarts immediately.
    */
   private void powerFails(String name) {
-    if (node(name).condition != NodeCondition.RUNNING) {
+    if (node(name).condition() != NodeCondition.RUNNING) {
       return;
     }
-    double othersToo =
-        node(name).factory.sharesPowerFailures(settings)
-            ? POWER_OF_OTHERS[power.nextInt(POWER_OF_OTHERS.length)]
-            : 0;
     List<String> hit =
-        nodes.keySet().stream()
-            .filter(each -> each.equals(name) || power.nextDouble() < othersToo)
-            .filter(each -> node(each).condition == NodeCondition.RUNNING)
+        powerFailureScope.choose(name, nodes(), node(name).sharesPowerFailures(settings)).stream()
+            .filter(each -> node(each).condition() == NodeCondition.RUNNING)
             .toList();
     events.powerFailed(hit);
     hit.forEach(this::losePower);
@@ -646,11 +335,7 @@ public final class ProgramCluster extends VirtualCluster {
   }
 
   private void losePower(String name) {
-    ProgramNode node = node(name);
-    node.condition = NodeCondition.DOWN;
-    node.hasLostPower = true;
-    node.isTerminating = false;
-    perform("cut the power of " + name, node.machine::losePower);
+    perform("cut the power of " + name, node(name)::losePower);
   }
 
   // Failpoints.
@@ -664,7 +349,7 @@ public final class ProgramCluster extends VirtualCluster {
 
     @Override
     public void freeze(String name) {
-      node(name).machine.pause();
+      node(name).machine().pause();
     }
 
     @Override
@@ -716,27 +401,27 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public ClusterEffort effort() {
-    long syncs = nodes.values().stream().mapToLong(node -> node.machine.syncs()).sum();
-    return new ClusterEffort(network.sent(), earlierSyncs + syncs, 0, 0, 0);
+    long syncs = nodes.values().stream().mapToLong(ProgramNode::syncs).sum();
+    return new ClusterEffort(network.sent(), syncs, 0, 0, 0);
   }
 
   private void become(SimulatorFaultRates next) {
     settings = next;
     network.become(next);
     clientHost.become(next);
-    nodes.values().forEach(node -> node.machine.become(next));
+    nodes.values().forEach(node -> node.machine().become(next));
   }
 
   // Queries and clients.
 
   @Override
   public NodeSnapshot snapshot(String name, Path directory) throws IOException {
-    return node(name).machine.snapshot(directory);
+    return node(name).machine().snapshot(directory);
   }
 
   @Override
   public void copyData(String name, Path target) throws IOException {
-    SparseCopy.tree(Path.of(node(name).addresses.dataDirectory()), target);
+    SparseCopy.tree(node(name).dataDirectory(), target);
   }
 
   @Override
@@ -791,7 +476,7 @@ public final class ProgramCluster extends VirtualCluster {
   public Map<String, ClientEndpoint> clientEndpoints() {
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     nodes.forEach(
-        (name, node) -> endpoints.put(name, new ClientEndpoint.Address(node.addresses.client())));
+        (name, node) -> endpoints.put(name, new ClientEndpoint.Address(node.addresses().client())));
     return endpoints;
   }
 
@@ -812,14 +497,9 @@ public final class ProgramCluster extends VirtualCluster {
     }
     try (Closer closer = Closer.create()) { // It closes everything, in reverse order.
       closer.register(scratch::close);
-      if (linuxMachines != null) {
-        closer.register(linuxMachines::close);
-      }
-      if (setup != null) {
-        closer.register(setup::close);
-      }
+      closer.register(linux);
       closer.register(clientHost::close);
-      nodes.values().forEach(node -> closer.register(node.machine::close));
+      nodes.values().forEach(node -> closer.register(node.machine()::close));
       List.copyOf(nodes.values()).reversed().forEach(node -> closer.register(node::kill));
     }
   }

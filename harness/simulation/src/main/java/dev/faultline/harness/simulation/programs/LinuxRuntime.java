@@ -1,0 +1,89 @@
+package dev.faultline.harness.simulation.programs;
+
+import com.google.common.io.Closer;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.ExternalCommand;
+import dev.faultline.harness.commands.CommandFiles;
+import dev.faultline.harness.commands.CommandRunner;
+import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the Linux programs of a {@link ProgramCluster}: nodes, test commands and setup commands. It
+ * starts the Linux simulator on first use, because a cluster of Java servers may never need it.
+ */
+final class LinuxRuntime implements Closeable {
+
+  private final Surroundings surroundings;
+  private final LoopbackNetwork network;
+  private final Path scratch;
+
+  /** The machines of Linux nodes and of test commands, or null until one is needed. */
+  private NodePrograms.@Nullable Machines machines;
+
+  private @Nullable SimulatedSetup setup;
+
+  /** The number of test commands and setup commands that have been started. */
+  private int commandsStarted;
+
+  LinuxRuntime(Surroundings surroundings, LoopbackNetwork network, Path scratch) {
+    this.surroundings = surroundings;
+    this.network = network;
+    this.scratch = scratch;
+  }
+
+  NodePrograms.Machines machines() throws EnvironmentException {
+    if (machines == null) {
+      machines = NodePrograms.require().begin(surroundings, network);
+    }
+    return machines;
+  }
+
+  CommandRunner commands(CommandFiles commands) throws EnvironmentException, IOException {
+    return new SimulatedCommands(
+        commands,
+        machines(),
+        new SimulatedClock(
+            SimulatorFaultRates.CALM,
+            surroundings.seed().fork("clock of " + CommandFiles.NAME).random()),
+        Files.createDirectory(scratch.toRealPath().resolve(CommandFiles.NAME)),
+        () -> ++commandsStarted);
+  }
+
+  CompletionStage<ExternalCommand.Result> runSetup(
+      List<String> words, Path directory, Duration timeout) {
+    try {
+      if (setup == null) {
+        setup =
+            new SimulatedSetup(
+                machines(), surroundings, scratch.toRealPath().resolve(SimulatedSetup.NAME));
+      }
+      return setup.run(words, directory, timeout, ++commandsStarted);
+    } catch (EnvironmentException | IOException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (Closer closer = Closer.create()) { // It closes in reverse order.
+      if (machines != null) {
+        closer.register(machines::close);
+      }
+      if (setup != null) {
+        closer.register(setup::close);
+      }
+    }
+  }
+}

@@ -1,0 +1,140 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.cluster.FirstStart;
+import dev.faultline.harness.cluster.Upgrade;
+import dev.faultline.harness.simulation.Surroundings;
+import dev.faultline.harness.system.Launch;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.ProgramOutput;
+import dev.faultline.harness.system.SystemOptions;
+import dev.faultline.harness.system.SystemUnderTest;
+import dev.faultline.harness.system.TlsFiles;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares what simulated programs need to start: directories, files, certificates and commands.
+ */
+final class NodeProvisioner {
+
+  /** The suffix of a program's output directory. Its data directory has no suffix. */
+  private static final String OUTPUT = ".output";
+
+  private final SystemUnderTest system;
+  private final SystemOptions options;
+  private final Surroundings surroundings;
+  private final Path scratch;
+  private final Map<String, Path> assertions = new LinkedHashMap<>();
+  private @Nullable Upgrade upgrade;
+
+  NodeProvisioner(
+      SystemUnderTest system, SystemOptions options, Surroundings surroundings, Path scratch) {
+    this.system = system;
+    this.options = options;
+    this.surroundings = surroundings;
+    this.scratch = scratch;
+  }
+
+  /** Writes a node's certificate and configuration files, and returns its addresses. */
+  NodeAddresses provision(String name, AddressPlan plan) throws IOException {
+    NodeAddresses node = withCertificate(addresses(name, plan, scratch.resolve(name)));
+    writeFiles(node);
+    Files.createDirectories(surroundings.logs().resolve(name));
+    return node;
+  }
+
+  void writeFiles(NodeAddresses node) throws IOException {
+    FirstStart.writeFiles(system, node, options);
+  }
+
+  private NodeAddresses addresses(String name, AddressPlan plan, Path data) throws IOException {
+    Map<String, InetSocketAddress> clients = plan.clients();
+    Map<String, InetSocketAddress> peers = plan.peers();
+    InetSocketAddress client = Objects.requireNonNull(clients.get(name));
+    return new NodeAddresses(
+            name,
+            client,
+            Objects.requireNonNull(peers.get(name)),
+            Objects.requireNonNull(plan.metrics().get(name)),
+            client,
+            peers,
+            Optional.empty(),
+            data.toString(),
+            clients)
+        .withMorePorts(FirstStart.morePorts(system, plan.nodes(), plan::port));
+  }
+
+  /**
+   * Fills a node's data directory with the files that {@link SystemUnderTest#simulatedInit} writes
+   * to its working directory.
+   */
+  void initializeData(String name, AddressPlan plan) throws EnvironmentException, IOException {
+    NodeAddresses node = addresses(name, plan, Path.of("."));
+    List<String> command = system.simulatedInit(node, options);
+    if (!command.isEmpty()) {
+      Launch ofNode = withPath(node, system.process(node, options));
+      InitialData.of(node.node(), new Launch(command, ofNode.environment()), surroundings.inputs())
+          .copyTo(scratch.resolve(node.node()), surroundings.events());
+    }
+  }
+
+  /** Issues a node's certificate, if the run uses TLS. Disk faults do not reach its directory. */
+  private NodeAddresses withCertificate(NodeAddresses node) throws IOException {
+    if (surroundings.certificates().isEmpty()) {
+      return node;
+    }
+    Path directory = outputDirectory(node.node()).resolve("tls");
+    surroundings.certificates().get().writeNode(directory, node);
+    return node.withTls(TlsFiles.in(directory.toString()));
+  }
+
+  void prepareUpgrade(Upgrade next) {
+    upgrade = next;
+  }
+
+  Launch launch(NodeAddresses node, boolean isUpgraded) throws EnvironmentException, IOException {
+    Upgrade next = isUpgraded ? Objects.requireNonNull(upgrade) : null;
+    Launch launch =
+        next == null ? system.process(node, options) : next.system().process(node, next.options());
+    return ProgramOutput.addToSimulated(withPath(node, launch), createOutput(node.node()));
+  }
+
+  private Launch withPath(NodeAddresses node, Launch launch) throws IOException {
+    boolean hasRoles = !system.roles(List.of(node.node())).named().isEmpty();
+    return hasRoles ? UserPath.addTo(launch) : UserPath.addIfNeeded(launch);
+  }
+
+  /**
+   * Creates the directory to which a program reports its observations, and returns the environment
+   * variables that point to it. Power failures do not affect this directory.
+   */
+  Map<String, String> createOutput(String program) throws IOException {
+    Path directory = outputDirectory(program);
+    Files.createDirectories(directory);
+    assertions.put(program, new ProgramOutput(directory).assertions());
+    return ProgramOutput.ofNode(directory.toString());
+  }
+
+  Path log(String node) {
+    return surroundings.logs().toAbsolutePath().resolve(node).resolve("node.log");
+  }
+
+  Path outputDirectory(String program) {
+    return scratch.resolve(program + OUTPUT);
+  }
+
+  /** Returns the assertion file of each program that has an output directory. */
+  Map<String, Path> assertions() {
+    return Collections.unmodifiableMap(assertions);
+  }
+}

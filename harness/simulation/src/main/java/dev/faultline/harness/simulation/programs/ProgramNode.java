@@ -1,0 +1,258 @@
+package dev.faultline.harness.simulation.programs;
+
+import dev.faultline.checkers.logs.ExitCause;
+import dev.faultline.harness.EnvironmentException;
+import dev.faultline.harness.FileTree;
+import dev.faultline.harness.cluster.AllowedExit;
+import dev.faultline.harness.cluster.ClusterEvents;
+import dev.faultline.harness.cluster.NodeExit;
+import dev.faultline.harness.simulation.SimulatedClock;
+import dev.faultline.harness.simulation.SimulatorFaultRates;
+import dev.faultline.harness.simulation.VirtualCluster;
+import dev.faultline.harness.simulation.kernel.LoopbackNetwork;
+import dev.faultline.harness.simulation.sites.CallSites;
+import dev.faultline.harness.system.NodeAddresses;
+import dev.faultline.harness.system.ProgramOutput;
+import dev.faultline.nemeses.DiskState;
+import dev.faultline.nemeses.NodeCondition;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
+
+/** The life cycle of one node of a {@link ProgramCluster}, across restarts and replacements. */
+final class ProgramNode implements VirtualCluster.Node {
+
+  /**
+   * What all nodes of a cluster share.
+   *
+   * @param onExit receives a node's name and exit code
+   * @param onPowerFailure receives the name of a node that should lose power
+   */
+  record Context(
+      NodeProvisioner provisioner,
+      MachineFactory factory,
+      LoopbackNetwork network,
+      CallSites sites,
+      ObjIntConsumer<String> onExit,
+      Consumer<String> onPowerFailure) {}
+
+  private final String name;
+  private final NodeAddresses addresses;
+  private final SimulatedClock clock;
+  private final Context context;
+  private NodeMachine machine;
+
+  /** Whether the node has been wiped, and must join the cluster as a new member. */
+  private boolean isReplaced;
+
+  private NodeCondition condition = NodeCondition.DOWN;
+
+  /** The active faults that may legitimately make the node exit. */
+  private final Set<String> faultsThatMayCrash = new LinkedHashSet<>();
+
+  /**
+   * Whether the node has ever lost power. The lost data may cause a failure several restarts later.
+   */
+  private boolean hasLostPower;
+
+  /** Whether the running program has been asked to shut down. */
+  private boolean isTerminating;
+
+  private boolean isUpgraded;
+
+  /** The number of fsyncs by machines that have since been replaced. */
+  private long earlierSyncs;
+
+  ProgramNode(NodeAddresses addresses, SimulatedClock clock, Context context)
+      throws EnvironmentException, IOException {
+    this.name = addresses.node();
+    this.addresses = addresses;
+    this.clock = clock;
+    this.context = context;
+    this.machine = createMachine(addresses);
+  }
+
+  private NodeMachine createMachine(NodeAddresses node) throws EnvironmentException, IOException {
+    return context.factory.machine(
+        new NodeMachine.Setup(
+            name,
+            context.provisioner.launch(node, false),
+            dataDirectory(),
+            context.provisioner.outputDirectory(name),
+            context.provisioner.log(name),
+            clock,
+            code -> context.onExit.accept(name, code),
+            () -> context.onPowerFailure.accept(name)));
+  }
+
+  NodeAddresses addresses() {
+    return addresses;
+  }
+
+  Path dataDirectory() {
+    return Path.of(addresses.dataDirectory());
+  }
+
+  /** Returns the current machine, which changes when the node is replaced. */
+  NodeMachine machine() {
+    return machine;
+  }
+
+  /** Returns the number of fsyncs by all machines that the node has had. */
+  long syncs() {
+    return earlierSyncs + machine.syncs();
+  }
+
+  boolean isOn() {
+    return condition == NodeCondition.RUNNING || condition == NodeCondition.PAUSED;
+  }
+
+  @Override
+  public NodeCondition condition() {
+    return condition;
+  }
+
+  @Override
+  public void start() throws IOException {
+    if (!isOn()) {
+      new ProgramOutput(context.provisioner.outputDirectory(name)).rotate();
+      machine.reportCallsTo(context.sites);
+      machine.start();
+      condition = NodeCondition.RUNNING;
+    }
+  }
+
+  @Override
+  public void kill() throws IOException {
+    machine.kill();
+    condition = NodeCondition.DOWN;
+    isTerminating = false;
+  }
+
+  @Override
+  public void pause() {
+    if (isOn()) {
+      machine.pause();
+      condition = NodeCondition.PAUSED;
+    }
+  }
+
+  @Override
+  public void resume() {
+    if (condition == NodeCondition.PAUSED) {
+      condition = NodeCondition.RUNNING;
+      machine.resume();
+    }
+  }
+
+  @Override
+  public void unplug(boolean isUnplugged) {
+    context.network.unplug(name, isUnplugged);
+  }
+
+  @Override
+  public boolean isUnplugged() {
+    return context.network.isUnplugged(name);
+  }
+
+  @Override
+  public SimulatedClock clock() {
+    return clock;
+  }
+
+  @Override
+  public void setDisk(DiskState state) {
+    machine.setDisk(state);
+  }
+
+  @Override
+  public DiskState disk() {
+    return machine.disk();
+  }
+
+  /** Requests a graceful shutdown. */
+  void terminate() throws IOException {
+    isTerminating = isOn();
+    machine.terminate();
+  }
+
+  /** Selects the version that the next start runs. */
+  void install(boolean upgraded) throws IOException {
+    try {
+      machine.install(context.provisioner.launch(addresses, upgraded));
+      isUpgraded = upgraded;
+    } catch (EnvironmentException e) {
+      throw new IOException(e.what(), e);
+    }
+  }
+
+  /** Kills the node and deletes its data. */
+  void erase() throws IOException {
+    kill();
+    isReplaced = true;
+    machine.close(); // No power loss may bring the old files back.
+    FileTree.empty(dataDirectory());
+  }
+
+  /** Gives an erased node that is down a new machine, configured with the current members. */
+  void prepareToJoin(List<String> members, SimulatorFaultRates rates)
+      throws EnvironmentException, IOException {
+    if (!isReplaced || isOn()) {
+      return;
+    }
+    earlierSyncs += machine.syncs();
+    NodeAddresses joining = addresses.joining(members);
+    context.provisioner.writeFiles(joining);
+    machine = createMachine(joining);
+    if (isUpgraded) {
+      machine.install(context.provisioner.launch(joining, true));
+    }
+    machine.become(rates);
+  }
+
+  boolean sharesPowerFailures(SimulatorFaultRates rates) {
+    return context.factory.sharesPowerFailures(rates);
+  }
+
+  void losePower() throws IOException {
+    condition = NodeCondition.DOWN;
+    hasLostPower = true;
+    isTerminating = false;
+    machine.losePower();
+  }
+
+  /** Records whether {@code fault} may currently make the node exit. */
+  void allowExit(String fault, boolean isAllowed) {
+    if (isAllowed) {
+      faultsThatMayCrash.add(fault);
+    } else {
+      faultsThatMayCrash.remove(fault);
+    }
+  }
+
+  /**
+   * Handles a node's exit. An exit that the simulator may have caused is not reported as a crash of
+   * the system.
+   */
+  void handleExit(int code, ClusterEvents events) throws IOException {
+    boolean isExpected =
+        machine.hasDiskRefused()
+            || isTerminating
+            || AllowedExit.during(faultsThatMayCrash).includes(code);
+    kill();
+    if (isExpected) {
+      return; // The node is restarted when the disk recovers or the fault ends.
+    }
+    condition = NodeCondition.EXITED;
+    String missed = machine.missed();
+    if (missed == null) {
+      events.exited(new NodeExit(name, code, hasLostPower ? ExitCause.AFTER_POWER_LOSS : ""));
+    } else {
+      events.lost(RefusalMessage.of(name, code, missed, context.provisioner.log(name)));
+    }
+  }
+}
