@@ -22,6 +22,7 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import com.tngtech.archunit.library.Architectures;
+import com.tngtech.archunit.library.dependencies.Slice;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.linearizability.Call;
 import dev.faultline.checkers.linearizability.Model;
@@ -72,9 +73,21 @@ class ArchitectureTest {
           .whereLayer("checkers")
           .mayOnlyBeAccessedByLayers("harness", "workloads", "results");
 
+  /** Treats each package directly below the harness, with its subpackages, as one unit. */
+  @ArchTest
+  static final ArchRule HARNESS_PACKAGE_TREES_HAVE_NO_CYCLES =
+      slices().matching("dev.faultline.harness.(*)..").should().beFreeOfCycles();
+
   @ArchTest
   static final ArchRule HARNESS_PACKAGES_HAVE_NO_CYCLES =
-      slices().matching("dev.faultline.harness.(*)..").should().beFreeOfCycles();
+      slices()
+          .matching("dev.faultline.(**)")
+          .that(
+              describe(
+                  "are in the harness",
+                  (Slice slice) -> slice.getNamePart(1).startsWith("harness")))
+          .should()
+          .beFreeOfCycles();
 
   /** Invalid options must be reported before anything contacts Docker, a host or a process. */
   @ArchTest

@@ -1,7 +1,6 @@
 package dev.faultline.harness.simulation.sites;
 
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.simulation.kernel.StreamSocket;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.FailpointHit;
 import dev.faultline.nemeses.SiteCall;
@@ -161,10 +160,13 @@ public final class CallSites {
     return onCall(node, new Key(call.word(), kind, stack), call, 1);
   }
 
-  /** Like {@link #onFileCall}, for a write to a socket. Connections within a node do not count. */
+  /**
+   * Like {@link #onFileCall}, for a write to a socket. Connections within a node do not count.
+   *
+   * @param peer the host at the other end; null if there is none
+   */
   public @Nullable Trigger onSend(
-      String node, StreamSocket socket, Supplier<List<StackFrame>> stack) {
-    String peer = socket.peerName();
+      String node, @Nullable String peer, Supplier<List<StackFrame>> stack) {
     int weight = needsAllSends(node) ? 1 : SEND_SAMPLING;
     if (peer == null || peer.equals(node) || sends++ % weight != 0) {
       return null;

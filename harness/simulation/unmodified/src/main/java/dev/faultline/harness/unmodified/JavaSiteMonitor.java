@@ -154,7 +154,7 @@ final class JavaSiteMonitor implements FileHooks.Disk {
     Trigger trigger = null;
     if (sites.isCounting()) {
       int steps = suspendPreemption();
-      trigger = sites.onSend(process.name(), socket, JavaStacks::current);
+      trigger = sites.onSend(process.name(), socket.peerName(), JavaStacks::current);
       Statics.steps = steps;
     }
     boolean isBefore = trigger != null && trigger.failpoint().timing() == Timing.BEFORE;

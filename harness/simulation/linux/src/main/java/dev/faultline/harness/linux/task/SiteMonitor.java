@@ -135,7 +135,7 @@ final class SiteMonitor {
     String node = thread.process().nodeName();
     if (kind == SiteCall.SEND) {
       StreamSocket socket = socket(thread);
-      return socket == null ? null : sites.onSend(node, socket, thread::stack);
+      return socket == null ? null : sites.onSend(node, socket.peerName(), thread::stack);
     }
     try {
       Path file = file(thread);
