@@ -63,6 +63,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <commons-compress.version>1.28.0</commons-compress.version>
+    <commons-statistics.version>1.2</commons-statistics.version>
     <docker-java.version>3.7.1</docker-java.version>
     <errorprone.version>2.52.0</errorprone.version>
     <google-java-format.version>2.0.0</google-java-format.version>
@@ -218,6 +219,11 @@
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-compress</artifactId>
         <version>${commons-compress.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-statistics-distribution</artifactId>
+        <version>${commons-statistics.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.docker-java</groupId>

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.ToDoubleFunction;
+import org.apache.commons.statistics.distribution.TDistribution;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -71,8 +72,6 @@ public record Slowdown(
   private static final double HOPELESS = 10;
 
   private static final double SIGNIFICANCE = 0.05;
-  private static final int BISECTIONS = 200;
-  private static final double MAX_T = 1e9;
 
   /** The minimum number of successes for a round's measurement to be used. */
   private static final int FEWEST_SUCCESSES = 20;
@@ -286,34 +285,6 @@ public record Slowdown(
    * value lies between {@code -t} and {@code t} with the given {@code probability}.
    */
   static double studentT(int degrees, double probability) {
-    double low = 0;
-    double high = MAX_T;
-    for (int i = 0; i < BISECTIONS; i++) {
-      double middle = (low + high) / 2;
-      if (within(middle, degrees) < probability) {
-        low = middle;
-      } else {
-        high = middle;
-      }
-    }
-    return high;
-  }
-
-  /**
-   * Returns the probability that a value lies between {@code -t} and {@code t}, by the finite sums
-   * of Abramowitz and Stegun, <i>Handbook of Mathematical Functions</i>, 26.7.3 and 26.7.4.
-   */
-  private static double within(double t, int degrees) {
-    double angle = Math.atan(t / Math.sqrt(degrees));
-    double sin = Math.sin(angle);
-    double cos = Math.cos(angle);
-    boolean odd = degrees % 2 == 1;
-    double sum = 0;
-    double term = odd ? cos : 1;
-    for (int i = odd ? 3 : 2; i <= degrees; i += 2) {
-      sum += term;
-      term *= cos * cos * (i - 1) / i;
-    }
-    return odd ? 2 / Math.PI * (angle + sin * sum) : sin * sum;
+    return TDistribution.of(degrees).inverseSurvivalProbability((1 - probability) / 2);
   }
 }
