@@ -79,7 +79,7 @@ public interface Consensus {
     /**
      * Announces that this node is about to shut down. A leader transfers its leadership if it can.
      */
-    record MakeWay() implements Input {}
+    record TransferLeadership() implements Input {}
   }
 
   /** An action that the host of the protocol must execute. Effects must be executed in order. */

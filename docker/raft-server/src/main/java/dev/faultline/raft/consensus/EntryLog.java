@@ -34,10 +34,10 @@ public class EntryLog {
       throw new IllegalStateException(
           "no entry " + index + " in a log of " + (previousIndex + 1) + ".." + lastIndex());
     }
-    return entries.get(place(index));
+    return entries.get(offsetOf(index));
   }
 
-  private int place(long index) {
+  private int offsetOf(long index) {
     return (int) (index - previousIndex) - 1;
   }
 
@@ -47,7 +47,7 @@ public class EntryLog {
   }
 
   public final List<Entry> slice(long from, long to) {
-    return from > to ? List.of() : List.copyOf(entries.subList(place(from), place(to) + 1));
+    return from > to ? List.of() : List.copyOf(entries.subList(offsetOf(from), offsetOf(to) + 1));
   }
 
   public final long lastTerm() {
@@ -67,13 +67,13 @@ public class EntryLog {
   }
 
   public void truncateFrom(long index) {
-    entries.subList(place(index), entries.size()).clear();
+    entries.subList(offsetOf(index), entries.size()).clear();
   }
 
   public void compact(long index) {
     if (has(index)) {
       long term = termAt(index);
-      entries.subList(0, place(index) + 1).clear();
+      entries.subList(0, offsetOf(index) + 1).clear();
       previousIndex = index;
       previousTerm = term;
     }

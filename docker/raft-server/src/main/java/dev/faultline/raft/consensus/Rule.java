@@ -22,11 +22,11 @@ public enum Rule {
   COMPARE_LOGS,
   COUNT_VOTES_OF_THIS_TERM,
   COUNT_VOTES_ONCE,
-  ASK_A_MAJORITY,
+  REQUIRE_MAJORITY,
   /**
    * PreVote: a node checks that it could win before it starts an election (thesis, section 9.6).
    */
-  ASK_BEFORE_STANDING,
+  PRE_VOTE,
   /** CheckQuorum: a leader steps down if a majority stops responding (thesis, section 6.2). */
   STEP_DOWN_UNHEARD,
 
@@ -80,7 +80,7 @@ public enum Rule {
    */
   COUNT_LEASE_FROM_HEARTBEAT,
   /** A follower obtains a read index from the leader before it serves a read. */
-  ASK_LEADER_FOR_READS,
+  READ_INDEX_FROM_LEADER,
   /** A new leader serves no reads until it has committed an entry of its own term. */
   COMMIT_BEFORE_READS,
   /** A heartbeat response confirms only the reads of its own round, however late it arrives. */
@@ -136,5 +136,5 @@ public enum Rule {
   /** A buffer that one thread fills and another drains is handed over safely. */
   HAND_OVER_WRITES,
   /** A broken connection is reestablished. */
-  DIAL_AGAIN
+  RECONNECT
 }

@@ -35,7 +35,7 @@ final class Durability {
   }
 
   private final NodePolicy policy;
-  private final Deque<Write> underWay = new ArrayDeque<>();
+  private final Deque<Write> inFlight = new ArrayDeque<>();
   private long durableIndex;
   private long issuedSequence;
   private long persistedSequence;
@@ -73,9 +73,9 @@ final class Durability {
   void logChangedFrom(long index) {
     dirtyFrom = Math.min(dirtyFrom, index);
     durableIndex = Math.min(durableIndex, index - 1);
-    Write newest = underWay.peekLast();
+    Write newest = inFlight.peekLast();
     if (newest != null && newest.lastIndex >= index && policy.keeps(Rule.CLIP_REPLACED_WRITES)) {
-      underWay.forEach(write -> write.lastIndex = Math.min(write.lastIndex, index - 1));
+      inFlight.forEach(write -> write.lastIndex = Math.min(write.lastIndex, index - 1));
     }
   }
 
@@ -90,7 +90,7 @@ final class Durability {
       return null;
     }
     issuedSequence++;
-    underWay.addLast(new Write(issuedSequence, log.lastIndex()));
+    inFlight.addLast(new Write(issuedSequence, log.lastIndex()));
     Effect.Persist persist =
         new Effect.Persist(
             issuedSequence,
@@ -112,8 +112,8 @@ final class Durability {
           "write " + sequence + " is done, but the last one asked for was " + issuedSequence);
     }
     persistedSequence = Math.max(persistedSequence, sequence);
-    while (!underWay.isEmpty() && underWay.getFirst().sequence <= sequence) {
-      durableIndex = Math.max(durableIndex, underWay.removeFirst().lastIndex);
+    while (!inFlight.isEmpty() && inFlight.getFirst().sequence <= sequence) {
+      durableIndex = Math.max(durableIndex, inFlight.removeFirst().lastIndex);
     }
   }
 }

@@ -26,13 +26,13 @@ final class Elections {
       replica.waitForLeader();
       return;
     }
-    if (!replica.keeps(Rule.ASK_BEFORE_STANDING) || !replica.keeps(Rule.HEED_THE_LEADER)) {
+    if (!replica.keeps(Rule.PRE_VOTE) || !replica.keeps(Rule.HEED_THE_LEADER)) {
       campaign();
       return;
     }
     replica.becomePreCandidate();
     supporters.clear();
-    askForVotes(replica.term() + 1, true);
+    requestVotes(replica.term() + 1, true);
     support(replica.self());
   }
 
@@ -43,11 +43,11 @@ final class Elections {
   private void campaign() {
     replica.becomeCandidate();
     supporters.clear();
-    askForVotes(replica.term(), false);
+    requestVotes(replica.term(), false);
     countOwnVote();
   }
 
-  private void askForVotes(long term, boolean preVote) {
+  private void requestVotes(long term, boolean preVote) {
     RaftLog log = replica.log;
     var request = new RaftMessage.VoteRequest(term, log.lastIndex(), log.lastTerm(), preVote);
     for (Member member : replica.configuration().members()) {

@@ -133,7 +133,7 @@ final class Leader {
    * Appends a client's proposal and returns its index, or returns 0 if the proposal is deferred.
    */
   long propose(Payload.Command command) {
-    return members.holdsBack(command) ? 0 : append(command);
+    return members.defers(command) ? 0 : append(command);
   }
 
   long append(Payload payload) {
@@ -319,10 +319,10 @@ final class Leader {
     return hasCommittedInTerm() || !replica.keeps(Rule.COMMIT_BEFORE_READS);
   }
 
-  void conclude() {
+  void finishStep() {
     advanceCommit();
     notifyRemovedMember();
-    members.conclude();
+    members.finishStep();
     if (replica.leading() == null) {
       return; // Leadership was transferred.
     }
@@ -351,7 +351,7 @@ final class Leader {
   }
 
   private void confirmReads() {
-    if (reads.isUnderWay()) {
+    if (reads.isInFlight()) {
       long round = reachedByQuorum(progress -> progress.ackedRound, reads.round());
       reads.confirmUpTo(round, this::answerRead);
     }
@@ -373,7 +373,7 @@ final class Leader {
 
   // ---- follower health and progress
 
-  boolean hears(NodeId node) {
+  boolean isRecentlyActive(NodeId node) {
     Progress progress = followers.get(node);
     long silenceNanos = replica.config().electionTimeout().toNanos();
     return node.equals(replica.self())
@@ -409,7 +409,7 @@ final class Leader {
    */
   @Nullable NodeId mostAdvanced() {
     return followers.values().stream()
-        .filter(progress -> progress.counts && hears(progress.follower))
+        .filter(progress -> progress.counts && isRecentlyActive(progress.follower))
         .max(Comparator.comparingLong(progress -> progress.matchIndex))
         .map(progress -> progress.follower)
         .orElse(null);
@@ -417,11 +417,11 @@ final class Leader {
 
   /** Starts a leadership transfer to the most up-to-date responsive voter, if there is one. */
   void handOver() {
-    members.handOverTo(mostAdvanced());
+    members.beginTransferTo(mostAdvanced());
   }
 
   /** Steps down and tells {@code successor} to start an election immediately. */
-  void makeWay(NodeId successor) {
+  void transferLeadership(NodeId successor) {
     var message = new RaftMessage.MadeWay(replica.term(), successor);
     followers.keySet().forEach(follower -> replica.send(follower, message));
     replica.becomeFollower(replica.term(), null);

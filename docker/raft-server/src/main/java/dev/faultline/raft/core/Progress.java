@@ -45,7 +45,7 @@ final class Progress {
 
   long nextIndex;
   boolean probing = true;
-  private boolean probeUnderWay;
+  private boolean probeInFlight;
   private final Deque<Long> inflight = new ArrayDeque<>();
 
   /**
@@ -81,13 +81,13 @@ final class Progress {
   }
 
   boolean maySendEntries(int maxInflight) {
-    return probing ? !probeUnderWay : inflight.size() < Math.min(window, maxInflight);
+    return probing ? !probeInFlight : inflight.size() < Math.min(window, maxInflight);
   }
 
   void sent(long lastIndex, long commitIndex) {
     sentCommitIndex = Math.max(sentCommitIndex, Math.min(commitIndex, lastIndex));
     if (probing) {
-      probeUnderWay = true;
+      probeInFlight = true;
     } else if (lastIndex >= nextIndex) {
       inflight.addLast(lastIndex);
       nextIndex = lastIndex + 1;
@@ -175,10 +175,10 @@ final class Progress {
     probe(Math.max(matchIndex + 1, Math.min(resumeIndex, nextIndex - 1)), false);
   }
 
-  void probe(long index, boolean underWay) {
+  void probe(long index, boolean isProbeSent) {
     nextIndex = index;
     probing = true;
-    probeUnderWay = underWay;
+    probeInFlight = isProbeSent;
     sentCommitIndex = Math.min(sentCommitIndex, matchIndex);
     sentStoredIndex = Math.min(sentStoredIndex, matchIndex);
     inflight.clear();

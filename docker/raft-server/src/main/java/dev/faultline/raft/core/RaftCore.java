@@ -60,7 +60,7 @@ final class RaftCore implements Consensus, LeaderRoute {
     for (Input input : inputs) {
       take(input, nowNanos);
     }
-    conclude();
+    finishStep();
     return replica.effects();
   }
 
@@ -74,7 +74,7 @@ final class RaftCore implements Consensus, LeaderRoute {
       case Input.Compact(long index, long tooOld) ->
           compact(Math.min(index, replica.appliedIndex()), tooOld);
       case Input.SnapshotReceived(Snapshot snapshot) -> restart(snapshot);
-      case Input.MakeWay() -> {
+      case Input.TransferLeadership() -> {
         Leader leading = replica.leading();
         if (leading != null) {
           leading.handOver();
@@ -222,24 +222,24 @@ final class RaftCore implements Consensus, LeaderRoute {
   }
 
   @Override
-  public void askReadIndex(NodeId leader, long token) {
+  public void requestReadIndex(NodeId leader, long token) {
     Leader leading = replica.leading();
     if (leading != null) {
       leading.readIndexWanted(leader, token);
-    } else if (replica.keeps(Rule.ASK_LEADER_FOR_READS)) {
+    } else if (replica.keeps(Rule.READ_INDEX_FROM_LEADER)) {
       replica.send(leader, new RaftMessage.ReadIndexRequest(replica.term(), token));
     } else {
       reads.indexKnown(token, replica.commitIndex());
     }
   }
 
-  private void conclude() {
+  private void finishStep() {
     elections.countOwnVote();
     proposals.route(this);
     reads.route(this);
     Leader leading = replica.leading();
     if (leading != null) {
-      leading.conclude();
+      leading.finishStep();
     }
     following.acknowledge();
     replica.announceRole();

@@ -62,11 +62,11 @@ final class RaftLog extends EntryLog {
   }
 
   Configuration configurationAt(long index) {
-    int place = configurations.size() - 1;
-    while (place > 0 && configurations.get(place).index() > index) {
-      place--;
+    int position = configurations.size() - 1;
+    while (position > 0 && configurations.get(position).index() > index) {
+      position--;
     }
-    return configurations.get(place);
+    return configurations.get(position);
   }
 
   @Override

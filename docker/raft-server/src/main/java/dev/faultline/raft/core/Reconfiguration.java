@@ -49,7 +49,7 @@ final class Reconfiguration {
   private long decidedIndex;
 
   private @Nullable NodeId successor;
-  private long handOverEndsNanos;
+  private long transferDeadlineNanos;
 
   Reconfiguration(Replica replica, Leader leader) {
     this.replica = replica;
@@ -72,7 +72,7 @@ final class Reconfiguration {
    * until its turn. During a leadership transfer, the leader drops other commands so that its
    * successor can catch up; their senders retry with the new leader.
    */
-  boolean holdsBack(Payload.Command command) {
+  boolean defers(Payload.Command command) {
     boolean change = MemberChange.isIn(command.command());
     if (change) {
       waiting.add(command);
@@ -80,36 +80,36 @@ final class Reconfiguration {
     return change || successor != null;
   }
 
-  void conclude() {
+  void finishStep() {
     while (successor == null && !waiting.isEmpty() && mayChange()) {
       Payload.Command next = waiting.remove();
       if (replica.isOver(next.id())) {
         continue; // Skip a duplicate request.
       }
-      MemberChange wish = MemberChange.read(next.command());
-      handOverTo(wantedSuccessor(wish));
+      MemberChange change = MemberChange.read(next.command());
+      beginTransferTo(requiredSuccessor(change));
       if (successor == null) {
-        append(next.id(), wish);
+        append(next.id(), change);
       }
     }
     if (successor != null) {
-      if (leader.hasAll(successor) || handOverEndsNanos <= replica.nowNanos()) {
-        leader.makeWay(successor);
+      if (leader.hasAll(successor) || transferDeadlineNanos <= replica.nowNanos()) {
+        leader.transferLeadership(successor);
       }
       return;
     }
     for (Member member : joining) {
       if (leader.mayVote(member.node()) && mayChange()) {
-        var ofNoClient = new ProposalId(replica.self(), 0, 0, 0);
-        append(ofNoClient, new MemberChange(Action.PROMOTE, member));
+        var internalId = new ProposalId(replica.self(), 0, 0, 0);
+        append(internalId, new MemberChange(Action.PROMOTE, member));
       }
     }
   }
 
-  void handOverTo(@Nullable NodeId next) {
+  void beginTransferTo(@Nullable NodeId next) {
     if (successor == null) {
       successor = next;
-      handOverEndsNanos = replica.nowNanos() + replica.config().electionTimeout().toNanos();
+      transferDeadlineNanos = replica.nowNanos() + replica.config().electionTimeout().toNanos();
     }
   }
 
@@ -120,47 +120,51 @@ final class Reconfiguration {
   }
 
   /**
-   * Returns the node to which leadership must be transferred before {@code wish} can be carried
+   * Returns the node to which leadership must be transferred before {@code change} can be carried
    * out, or null if no transfer is needed or possible.
    */
-  private @Nullable NodeId wantedSuccessor(MemberChange wish) {
-    NodeId node = wish.member().node();
+  private @Nullable NodeId requiredSuccessor(MemberChange change) {
+    NodeId node = change.member().node();
     Member member = replica.configuration().member(node);
-    if (member == null || member.since() != wish.member().since()) {
+    if (member == null || member.since() != change.member().since()) {
       return null;
     }
-    boolean leads = node.equals(replica.self());
-    return switch (wish.action()) {
+    boolean isLeader = node.equals(replica.self());
+    return switch (change.action()) {
       case ADD, PROMOTE, UPDATE -> null;
-      case REMOVE -> leads ? leader.mostAdvanced() : null;
-      case LEAD -> !leads && replica.counts(node) && leader.hears(node) ? node : null;
+      case REMOVE -> isLeader ? leader.mostAdvanced() : null;
+      case LEAD -> !isLeader && replica.counts(node) && leader.isRecentlyActive(node) ? node : null;
     };
   }
 
-  private void append(ProposalId id, MemberChange wish) {
-    decidedIndex = leader.append(new Payload.Command(id, decide(wish).toBytes()));
+  private void append(ProposalId id, MemberChange change) {
+    decidedIndex = leader.append(new Payload.Command(id, decide(change).toBytes()));
   }
 
-  private MemberChange decide(MemberChange wish) {
-    Configuration now = replica.configuration();
-    boolean replaces = wish.action() == Action.ADD || wish.action() == Action.REMOVE;
+  private MemberChange decide(MemberChange change) {
+    Configuration current = replica.configuration();
+    boolean replaces = change.action() == Action.ADD || change.action() == Action.REMOVE;
     if (replaces
-        && now.member(wish.member().node()) != null
+        && current.member(change.member().node()) != null
         && !replica.keeps(Rule.NEW_DISK_IS_NEW_MEMBER)) {
-      return new MemberChange(wish.action(), null, wish.member(), List.copyOf(now.members()));
+      return new MemberChange(
+          change.action(), null, change.member(), List.copyOf(current.members()));
     }
     Refusal refusal =
-        wish.action() == Action.ADD ? refusalToAdd(wish.member(), now) : refusal(wish, now);
+        change.action() == Action.ADD
+            ? refusalToAdd(change.member(), current)
+            : refusal(change, current);
     return refusal == null
-        ? wish.accepted(now, replica.log.lastIndex() + 1)
-        : wish.refused(refusal);
+        ? change.accepted(current, replica.log.lastIndex() + 1)
+        : change.refused(refusal);
   }
 
-  private @Nullable Refusal refusalToAdd(Member wanted, Configuration now) {
-    if (now.member(wanted.node()) != null) {
+  private @Nullable Refusal refusalToAdd(Member wanted, Configuration current) {
+    if (current.member(wanted.node()) != null) {
       return Refusal.EXISTS;
     }
-    if (replica.config().addsOnlyToAll() && !now.voters().stream().allMatch(leader::hears)) {
+    if (replica.config().addsOnlyToAll()
+        && !current.voters().stream().allMatch(leader::isRecentlyActive)) {
       return Refusal.UNHEALTHY;
     }
     return wanted.standing() == Standing.LEARNER && members(Standing.LEARNER).size() >= MAX_LEARNERS
@@ -168,18 +172,18 @@ final class Reconfiguration {
         : null;
   }
 
-  private @Nullable Refusal refusal(MemberChange wish, Configuration now) {
-    Member member = now.member(wish.member().node());
-    if (member == null || member.since() != wish.member().since()) {
+  private @Nullable Refusal refusal(MemberChange change, Configuration current) {
+    Member member = current.member(change.member().node());
+    if (member == null || member.since() != change.member().since()) {
       return Refusal.NOT_FOUND;
     }
-    boolean votes = member.standing() == Standing.VOTER;
-    boolean leads = member.node().equals(replica.self());
-    boolean mayVote = leads || leader.mayVote(member.node());
-    return switch (wish.action()) {
-      case PROMOTE -> votes ? Refusal.NO_LEARNER : unless(mayVote, Refusal.NOT_CAUGHT_UP);
-      case REMOVE -> votes ? refusalToRemove(member.node(), now) : null;
-      case LEAD -> votes ? unless(leads, Refusal.UNHEALTHY) : Refusal.NO_VOTER;
+    boolean isVoter = member.standing() == Standing.VOTER;
+    boolean isLeader = member.node().equals(replica.self());
+    boolean mayVote = isLeader || leader.mayVote(member.node());
+    return switch (change.action()) {
+      case PROMOTE -> isVoter ? Refusal.NO_LEARNER : unless(mayVote, Refusal.NOT_CAUGHT_UP);
+      case REMOVE -> isVoter ? refusalToRemove(member.node(), current) : null;
+      case LEAD -> isVoter ? unless(isLeader, Refusal.UNHEALTHY) : Refusal.NO_VOTER;
       case ADD, UPDATE -> null;
     };
   }
@@ -192,9 +196,11 @@ final class Reconfiguration {
    * Returns why {@code voter} cannot be removed, or null if a majority of the remaining voters is
    * responsive.
    */
-  private @Nullable Refusal refusalToRemove(NodeId voter, Configuration now) {
-    List<NodeId> rest = now.voters().stream().filter(other -> !other.equals(voter)).toList();
-    long heard = rest.stream().filter(leader::hears).count();
-    return rest.isEmpty() ? Refusal.LAST_VOTER : unless(heard > rest.size() / 2, Refusal.UNHEALTHY);
+  private @Nullable Refusal refusalToRemove(NodeId voter, Configuration current) {
+    List<NodeId> rest = current.voters().stream().filter(other -> !other.equals(voter)).toList();
+    long active = rest.stream().filter(leader::isRecentlyActive).count();
+    return rest.isEmpty()
+        ? Refusal.LAST_VOTER
+        : unless(active > rest.size() / 2, Refusal.UNHEALTHY);
   }
 }

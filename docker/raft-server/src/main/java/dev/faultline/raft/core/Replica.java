@@ -118,7 +118,7 @@ final class Replica extends Participant {
   }
 
   int quorum() {
-    return keeps(Rule.ASK_A_MAJORITY)
+    return keeps(Rule.REQUIRE_MAJORITY)
         ? counting().quorum()
         : Math.max(1, counting().voters().size() / 2);
   }
@@ -149,7 +149,7 @@ final class Replica extends Participant {
     }
     boolean forgetsVote = votedFor() != null && (newTerm > term || !keeps(Rule.KEEP_VOTE));
     if (newTerm > term || forgetsVote) {
-      become(new HardState(newTerm, null));
+      setHardState(new HardState(newTerm, null));
     }
   }
 
@@ -160,11 +160,11 @@ final class Replica extends Participant {
           "second vote in term " + term() + ": " + votedFor + ", then " + candidate);
     }
     if (votedFor == null) {
-      become(new HardState(term(), candidate));
+      setHardState(new HardState(term(), candidate));
     }
   }
 
-  private void become(HardState next) {
+  private void setHardState(HardState next) {
     hardState = next;
     durability.hardStateChanged();
   }
@@ -178,7 +178,7 @@ final class Replica extends Participant {
     boolean beginsToWait = term > term() || role() != Role.FOLLOWER;
     adoptTerm(term);
     leading = null;
-    become(Role.FOLLOWER, leader);
+    changeRole(Role.FOLLOWER, leader);
     if (beginsToWait) {
       waitForLeader();
     }
@@ -189,19 +189,19 @@ final class Replica extends Participant {
 
   /** Enters the PreVote phase, without changing the term (thesis, section 9.6). */
   void becomePreCandidate() {
-    become(Role.PRE_CANDIDATE, null);
+    changeRole(Role.PRE_CANDIDATE, null);
     waitForLeader();
   }
 
   void becomeCandidate() {
     adoptTerm(term() + 1);
     voteFor(self());
-    become(Role.CANDIDATE, null);
+    changeRole(Role.CANDIDATE, null);
     waitForLeader();
   }
 
   void becomeLeader() {
-    become(Role.LEADER, self());
+    changeRole(Role.LEADER, self());
     leading = new Leader(this);
   }
 

@@ -35,9 +35,9 @@ public enum RaftDeviation implements NodePolicy, Deviation {
   COUNT_VOTES_TWICE(
       Rule.COUNT_VOTES_ONCE, "Raft paper, section 5.2", "Counts a duplicated vote message twice."),
   HALF_QUORUM(
-      Rule.ASK_A_MAJORITY, "Raft paper, section 5.2", "Treats half of the nodes as a majority."),
+      Rule.REQUIRE_MAJORITY, "Raft paper, section 5.2", "Treats half of the nodes as a majority."),
   NO_PRE_VOTE(
-      Rule.ASK_BEFORE_STANDING,
+      Rule.PRE_VOTE,
       "Cloudflare, incident of 2020-11-02",
       "Skips pre-vote, so a rejoining node deposes a healthy leader. Affects only availability."),
   NO_QUORUM_CHECK(
@@ -131,7 +131,7 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "etcd#741",
       "Serves reads on the leader without confirming its leadership with a quorum."),
   FOLLOWER_LOCAL_READ(
-      Rule.ASK_LEADER_FOR_READS,
+      Rule.READ_INDEX_FROM_LEADER,
       "Raft thesis, section 6.4",
       "Serves reads on a follower without getting the read index from the leader."),
   READ_BEFORE_OWN_COMMIT(
@@ -203,7 +203,7 @@ public enum RaftDeviation implements NodePolicy, Deviation {
       "rocksdb#10560",
       "Loses entries that arrive during an fsync, because two threads modify one list."),
   DIAL_ONCE(
-      Rule.DIAL_AGAIN, "redpanda#3307", "Never reconnects to a peer after the connection breaks.");
+      Rule.RECONNECT, "redpanda#3307", "Never reconnects to a peer after the connection breaks.");
 
   private final Rule broken;
   private final String evidence;

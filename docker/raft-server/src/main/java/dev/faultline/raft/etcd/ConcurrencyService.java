@@ -77,8 +77,8 @@ public final class ConcurrencyService {
         request.getLease(),
         ByteString.EMPTY,
         EtcdError.SESSION_EXPIRED,
-        (header, place) ->
-            LockResponse.newBuilder().setHeader(header).setKey(place.getKey()).build());
+        (header, leaderKey) ->
+            LockResponse.newBuilder().setHeader(header).setKey(leaderKey.getKey()).build());
   }
 
   public CompletionStage<UnlockResponse> unlock(UnlockRequest request) {
@@ -96,8 +96,8 @@ public final class ConcurrencyService {
         request.getLease(),
         request.getValue(),
         EtcdError.NOT_ELECTED,
-        (header, place) ->
-            CampaignResponse.newBuilder().setHeader(header).setLeader(place).build());
+        (header, leaderKey) ->
+            CampaignResponse.newBuilder().setHeader(header).setLeader(leaderKey).build());
   }
 
   public CompletionStage<ProclaimResponse> proclaim(ProclaimRequest request) {
@@ -189,8 +189,9 @@ public final class ConcurrencyService {
         join(name, lease, value, ifGone)
             .whenComplete((joined, failure) -> {
               if (failure == null) {
-                LeaderKey place = joined.place();
-                await(joined, turn, ifGone, header -> turn.complete(answer.apply(header, place)));
+                LeaderKey leaderKey = joined.leaderKey();
+                await(
+                    joined, turn, ifGone, header -> turn.complete(answer.apply(header, leaderKey)));
               } else {
                 turn.completeExceptionally(toEtcdError(failure));
               }
@@ -209,7 +210,7 @@ public final class ConcurrencyService {
         : failure;
   }
 
-  private record Joined(LeaderKey place, ResponseHeader header) {}
+  private record Joined(LeaderKey leaderKey, ResponseHeader header) {}
 
   /** Creates the client's key, or sets it to {@code value} if it already exists. */
   private CompletionStage<Joined> join(
@@ -220,21 +221,21 @@ public final class ConcurrencyService {
           .thenCompose(granted -> join(name, granted.getID(), value, ifGone));
     }
     ByteString key = name.concat(ByteString.copyFromUtf8("/" + Long.toHexString(lease)));
-    LeaderKey.Builder place = LeaderKey.newBuilder().setName(name).setKey(key).setLease(lease);
+    LeaderKey.Builder leaderKey = LeaderKey.newBuilder().setName(name).setKey(key).setLease(lease);
     TxnRequest request =
         ifCreateRevisionIs(0, key, put(key, value, lease)).addFailure(get(key)).build();
     return etcd.txn(request)
         .thenCompose(answer -> {
           ResponseHeader header = answer.getHeader();
           if (answer.getSucceeded()) {
-            place.setRev(header.getRevision());
-            return CompletableFuture.completedStage(new Joined(place.build(), header));
+            leaderKey.setRev(header.getRevision());
+            return CompletableFuture.completedStage(new Joined(leaderKey.build(), header));
           }
           KeyValue there = answer.getResponses(0).getResponseRange().getKvs(0);
-          Joined before = new Joined(place.setRev(there.getCreateRevision()).build(), header);
+          Joined before = new Joined(leaderKey.setRev(there.getCreateRevision()).build(), header);
           return there.getValue().equals(value)
               ? CompletableFuture.completedStage(before)
-              : rewrite(before.place(), value, ifGone).thenApply(unused -> before);
+              : rewrite(before.leaderKey(), value, ifGone).thenApply(unused -> before);
         });
   }
 
@@ -243,17 +244,17 @@ public final class ConcurrencyService {
    */
   private void await(
       Joined joined, CompletableFuture<?> turn, EtcdError ifGone, Consumer<ResponseHeader> begin) {
-    LeaderKey place = joined.place();
-    if (isFirst(place)) {
+    LeaderKey leaderKey = joined.leaderKey();
+    if (isFirst(leaderKey)) {
       begin.accept(joined.header());
     }
     KvStateMachine.Listener listener =
         new KvStateMachine.Listener() {
           @Override
           public void changed() {
-            if (isFirst(place)) {
+            if (isFirst(leaderKey)) {
               store.removeListener(this);
-              conclude(place, turn, ifGone, begin);
+              conclude(leaderKey, turn, ifGone, begin);
             }
           }
         };
@@ -261,7 +262,7 @@ public final class ConcurrencyService {
         turn.whenComplete((unused2, unused3) -> {
           store.removeListener(listener);
           if (turn.isCancelled()) {
-            var unused4 = leave(place);
+            var unused4 = leave(leaderKey);
           }
         });
     if (!turn.isDone()) {
@@ -269,10 +270,10 @@ public final class ConcurrencyService {
     }
   }
 
-  /** Returns whether no key precedes {@code place} in this node's local state. */
-  private boolean isFirst(LeaderKey place) {
-    KeyValue first = first(store.snapshot(), place.getName());
-    return first == null || first.getCreateRevision() >= place.getRev();
+  /** Returns whether no key precedes {@code leaderKey} in this node's local state. */
+  private boolean isFirst(LeaderKey leaderKey) {
+    KeyValue first = first(store.snapshot(), leaderKey.getName());
+    return first == null || first.getCreateRevision() >= leaderKey.getRev();
   }
 
   /**
@@ -280,15 +281,15 @@ public final class ConcurrencyService {
    * expired during the wait.
    */
   private void conclude(
-      LeaderKey place,
+      LeaderKey leaderKey,
       CompletableFuture<?> turn,
       EtcdError ifGone,
       Consumer<ResponseHeader> begin) {
     var unused =
-        etcd.txn(ifThere(place, get(place.getKey())))
+        etcd.txn(ifThere(leaderKey, get(leaderKey.getKey())))
             .whenComplete((answer, failure) -> {
               if (failure != null) {
-                var unused2 = leave(place);
+                var unused2 = leave(leaderKey);
                 turn.completeExceptionally(failure);
               } else if (answer.getSucceeded() || !policy.keeps(Rule.CHECK_WHO_WAITED)) {
                 begin.accept(answer.getHeader());
@@ -298,14 +299,15 @@ public final class ConcurrencyService {
             });
   }
 
-  private CompletionStage<TxnResponse> leave(LeaderKey place) {
-    DeleteRangeRequest deletion = DeleteRangeRequest.newBuilder().setKey(place.getKey()).build();
-    return etcd.txn(ifThere(place, RequestOp.newBuilder().setRequestDeleteRange(deletion)));
+  private CompletionStage<TxnResponse> leave(LeaderKey leaderKey) {
+    DeleteRangeRequest deletion =
+        DeleteRangeRequest.newBuilder().setKey(leaderKey.getKey()).build();
+    return etcd.txn(ifThere(leaderKey, RequestOp.newBuilder().setRequestDeleteRange(deletion)));
   }
 
   private CompletionStage<TxnResponse> rewrite(
-      LeaderKey place, ByteString value, EtcdError ifGone) {
-    return etcd.txn(ifThere(place, put(place.getKey(), value, place.getLease())))
+      LeaderKey leaderKey, ByteString value, EtcdError ifGone) {
+    return etcd.txn(ifThere(leaderKey, put(leaderKey.getKey(), value, leaderKey.getLease())))
         .thenApply(answer -> {
           if (!answer.getSucceeded()) {
             throw ifGone.exception();
@@ -323,8 +325,8 @@ public final class ConcurrencyService {
     return RequestOp.newBuilder().setRequestRange(RangeRequest.newBuilder().setKey(key));
   }
 
-  private static TxnRequest ifThere(LeaderKey place, RequestOp.Builder then) {
-    return ifCreateRevisionIs(place.getRev(), place.getKey(), then).build();
+  private static TxnRequest ifThere(LeaderKey leaderKey, RequestOp.Builder then) {
+    return ifCreateRevisionIs(leaderKey.getRev(), leaderKey.getKey(), then).build();
   }
 
   /**

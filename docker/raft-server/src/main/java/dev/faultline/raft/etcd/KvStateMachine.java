@@ -91,7 +91,7 @@ public final class KvStateMachine implements StateMachine<CommandResult> {
     CommandResult result = carryOut(command, transaction, appliedIndex);
     KvSnapshot after = transaction.end();
     if (after.revision() > snapshot.revision()) {
-      leases.follow(after);
+      leases.updateKeys(after);
     }
     if (result.response() != null) {
       after = conclude(command, result.response(), after);

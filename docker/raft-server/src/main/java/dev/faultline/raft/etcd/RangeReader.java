@@ -36,12 +36,12 @@ record RangeReader(RangeRequest request) {
       return response.build();
     }
     List<KeyValue> found = select(view, range, response.getCount());
-    int kept = found.size();
-    if (request.getLimit() > 0 && kept > request.getLimit()) {
-      kept = (int) request.getLimit();
+    int resultCount = found.size();
+    if (request.getLimit() > 0 && resultCount > request.getLimit()) {
+      resultCount = (int) request.getLimit();
       response.setMore(true);
     }
-    for (int i = 0; i < kept; i++) {
+    for (int i = 0; i < resultCount; i++) {
       KeyValue each = found.get(i);
       response.addKvs(request.getKeysOnly() ? each.toBuilder().clearValue().build() : each);
     }

@@ -78,7 +78,7 @@ final class StoredContents implements Iterable<byte[]> {
       throw new IllegalArgumentException("a part of a snapshot ends early", e);
     }
     KvSnapshot store = loader.store();
-    leases.adopt(store);
+    leases.attachKeys(store);
     return store;
   }
 }

@@ -43,7 +43,7 @@ public final class WatchStream implements KvStateMachine.Listener {
   private final WatchClient client;
   private final SortedMap<Long, Watcher> watchers = new TreeMap<>();
   private long nextId;
-  private boolean progressAsked;
+  private boolean progressRequested;
   private boolean advancing;
   private boolean advanceAgain;
 
@@ -63,7 +63,7 @@ public final class WatchStream implements KvStateMachine.Listener {
     switch (request.getRequestUnionCase()) {
       case CREATE_REQUEST -> create(request.getCreateRequest());
       case CANCEL_REQUEST -> cancel(request.getCancelRequest());
-      case PROGRESS_REQUEST -> progressAsked = true;
+      case PROGRESS_REQUEST -> progressRequested = true;
       case REQUESTUNION_NOT_SET -> {}
     }
     advance();
@@ -72,7 +72,7 @@ public final class WatchStream implements KvStateMachine.Listener {
   public void close() {
     store.removeListener(this);
     watchers.clear();
-    progressAsked = false;
+    progressRequested = false;
   }
 
   private void create(WatchCreateRequest request) {
@@ -174,8 +174,8 @@ public final class WatchStream implements KvStateMachine.Listener {
    */
   private void sendProgressIfRequested() {
     long revision = store.snapshot().revision();
-    if (progressAsked && watchers.values().stream().allMatch(watch -> watch.isAt(revision))) {
-      progressAsked = false;
+    if (progressRequested && watchers.values().stream().allMatch(watch -> watch.isAt(revision))) {
+      progressRequested = false;
       client.send(response(ALL_WATCHES, revision).build());
     }
   }
@@ -254,12 +254,12 @@ public final class WatchStream implements KvStateMachine.Listener {
       // The initial revision of the empty store has no changes.
       nextRevision = 1 + (changes.isEmpty() ? nextRevision : changes.getLast().revision());
       List<Event> events =
-          changes.stream().filter(this::isAskedFor).map(change -> event(change, store)).toList();
+          changes.stream().filter(this::matches).map(change -> event(change, store)).toList();
       quiet &= events.isEmpty();
       return events;
     }
 
-    private boolean isAskedFor(Change change) {
+    private boolean matches(Change change) {
       return range.contains(change.now().getKey())
           && !request
               .getFiltersList()

@@ -23,11 +23,11 @@ public record Change(KeyValue now, @Nullable KeyValue before, @Nullable Change p
   }
 
   static @Nullable Change since(@Nullable Change newest, long revision) {
-    Change kept = null;
+    Change retained = null;
     for (Change change : ascending(newest, revision)) {
-      kept = new Change(change.now, change.before, kept);
+      retained = new Change(change.now, change.before, retained);
     }
-    return kept;
+    return retained;
   }
 
   static List<Change> ascending(@Nullable Change newest, long revision) {

@@ -53,16 +53,16 @@ public record KvSnapshot(
       throw new IllegalArgumentException(
           "cannot compact %d..%d at %d".formatted(past.compacted(), revision, oldest));
     }
-    List<KvSnapshot> kept = new ArrayList<>(past.from(oldest));
-    if (kept.isEmpty()) {
-      return knowingChangesFrom(oldest, new Past(oldest, kept));
+    List<KvSnapshot> retained = new ArrayList<>(past.from(oldest));
+    if (retained.isEmpty()) {
+      return knowingChangesFrom(oldest, new Past(oldest, retained));
     }
-    kept.set(0, kept.getFirst().knowingChangesFrom(oldest, Past.NONE));
-    return new KvSnapshot(revision, tree, sizeBytes, newest, new Past(oldest, kept));
+    retained.set(0, retained.getFirst().knowingChangesFrom(oldest, Past.NONE));
+    return new KvSnapshot(revision, tree, sizeBytes, newest, new Past(oldest, retained));
   }
 
-  private KvSnapshot knowingChangesFrom(long oldest, Past kept) {
-    return new KvSnapshot(revision, tree, sizeBytes, Change.since(newest, oldest), kept);
+  private KvSnapshot knowingChangesFrom(long oldest, Past retained) {
+    return new KvSnapshot(revision, tree, sizeBytes, Change.since(newest, oldest), retained);
   }
 
   /**

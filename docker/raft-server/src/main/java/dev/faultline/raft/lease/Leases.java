@@ -31,15 +31,15 @@ public final class Leases {
   /** The start time of the node's current step. */
   private long nowNanos;
 
-  private boolean begun;
+  private boolean hasStarted;
 
   /**
    * The last term in which a leader was known. The next field is the time at which that was first
    * noticed.
    */
-  private long reignTerm = -1;
+  private long leaderTerm = -1;
 
-  private long reignSinceNanos = Long.MIN_VALUE;
+  private long leaderSinceNanos = Long.MIN_VALUE;
   private long deadlineNanos = Long.MAX_VALUE;
 
   public @Nullable Lease get(long id) {
@@ -76,12 +76,12 @@ public final class Leases {
    * Attaches the keys of {@code store} to their leases, for leases that were restored without their
    * keys.
    */
-  public void adopt(KvSnapshot store) {
+  public void attachKeys(KvSnapshot store) {
     if (leases.isEmpty()) {
       return;
     }
     for (KeyValue key : store.in(KeyRange.ALL)) {
-      Lease lease = holder(key);
+      Lease lease = leaseOf(key);
       if (lease != null) {
         lease.keys.add(key.getKey());
       }
@@ -89,17 +89,17 @@ public final class Leases {
   }
 
   /** Updates the leases' key sets from the changes in the latest revision of {@code store}. */
-  public void follow(KvSnapshot store) {
+  public void updateKeys(KvSnapshot store) {
     if (leases.isEmpty()) {
       return;
     }
     for (Change change : store.changesFrom(store.revision())) {
       ByteString key = change.now().getKey();
-      Lease before = holder(change.before());
+      Lease before = leaseOf(change.before());
       if (before != null) {
         before.keys.remove(key);
       }
-      Lease after = holder(store.get(key)); // The key may have changed more than once.
+      Lease after = leaseOf(store.get(key)); // The key may have changed more than once.
       if (after != null) {
         after.keys.add(key);
       }
@@ -107,7 +107,7 @@ public final class Leases {
   }
 
   /** Returns the lease that a key was last put with, or null if there is none. */
-  private @Nullable Lease holder(@Nullable KeyValue key) {
+  private @Nullable Lease leaseOf(@Nullable KeyValue key) {
     return key == null ? null : leases.get(key.getLease());
   }
 
@@ -130,18 +130,19 @@ public final class Leases {
   }
 
   private long expiryNanos(Lease lease) {
-    return Math.max(lease.renewedNanos, reignSinceNanos)
+    return Math.max(lease.renewedNanos, leaderSinceNanos)
         + TimeUnit.SECONDS.toNanos(lease.ttlSeconds);
   }
 
   /**
    * Advances the time to {@code stepNanos} and returns the expired leases. Only the leader gets
-   * any, unless an injected bug sets {@code actsAlone}.
+   * any, unless an injected bug sets {@code expiresOnFollowers}.
    */
-  public List<Lease> expired(long stepNanos, Supplier<ConsensusStatus> status, boolean actsAlone) {
+  public List<Lease> expired(
+      long stepNanos, Supplier<ConsensusStatus> status, boolean expiresOnFollowers) {
     nowNanos = stepNanos;
-    if (!begun) {
-      begun = true;
+    if (!hasStarted) {
+      hasStarted = true;
       // Existing leases were restored from a snapshot before the time was known.
       leases.values().forEach(lease -> lease.renewed(lease.renewalIndex, stepNanos));
       deadlineNanos = stepNanos;
@@ -151,16 +152,16 @@ public final class Leases {
       return List.of();
     }
     ConsensusStatus standing = status.get();
-    if (standing.leader() != null && standing.term() != reignTerm) {
-      reignTerm = standing.term();
-      reignSinceNanos = nowNanos;
+    if (standing.leader() != null && standing.term() != leaderTerm) {
+      leaderTerm = standing.term();
+      leaderSinceNanos = nowNanos;
       deadlineNanos = nowNanos;
     }
     if (nowNanos < deadlineNanos) {
       return List.of();
     }
     deadlineNanos = Long.MAX_VALUE;
-    return standing.role() == Role.LEADER || actsAlone ? expired() : List.of();
+    return standing.role() == Role.LEADER || expiresOnFollowers ? expired() : List.of();
   }
 
   private List<Lease> expired() {

@@ -41,14 +41,14 @@ public final class LogStorage implements AutoCloseable {
    */
   private static final long FLUSH_NANOS = 1_000_000_000L;
 
-  private static final long HELD_BYTES = 1 << 20;
+  private static final long MAX_BUFFERED_BYTES = 1 << 20;
 
   /**
    * The segment size doubles with each multiple of this many segments. The log is not compacted
    * while a large snapshot is being written, and a small segment size would produce one file per
    * entry.
    */
-  private static final int MANY_FILES = 100;
+  private static final int SEGMENTS_PER_DOUBLING = 100;
 
   private static final int MAX_DOUBLINGS = 24; // From one byte to SEGMENT_BYTES.
 
@@ -56,7 +56,7 @@ public final class LogStorage implements AutoCloseable {
    * If a segment's initial records exceed this size, the segment may grow to at least twice their
    * size.
    */
-  private static final int LONG_HEAD_BYTES = 4 << 10;
+  private static final int LARGE_PREAMBLE_BYTES = 4 << 10;
 
   private final LogDirectory directory;
   private final NodeId self;
@@ -67,7 +67,7 @@ public final class LogStorage implements AutoCloseable {
   private final int segmentBytes;
 
   /** The size of the current segment when it held only its header and initial records. */
-  private long headBytes;
+  private long preambleBytes;
 
   private final int groupBytes;
 
@@ -87,7 +87,7 @@ public final class LogStorage implements AutoCloseable {
    */
   private @Nullable Compaction compaction;
 
-  private @Nullable SnapshotWriter unfinished;
+  private @Nullable SnapshotWriter snapshotWriter;
 
   /** The growth of the log since the last snapshot chunk was written. */
   private long grownBytes;
@@ -104,9 +104,9 @@ public final class LogStorage implements AutoCloseable {
    * Writes that an injected bug has reported as durable while they are only in memory, where a kill
    * loses them.
    */
-  private final List<Effect.Persist> held = new ArrayList<>();
+  private final List<Effect.Persist> buffered = new ArrayList<>();
 
-  private long heldBytes;
+  private long bufferedBytes;
   private long flushedNanos;
 
   private LogStorage(
@@ -130,17 +130,17 @@ public final class LogStorage implements AutoCloseable {
     if (snapshot == null && replay.previousIndex() > 0) {
       throw segments.beginningMissing(replay.previousIndex());
     }
-    boolean goesOn = snapshot == null || replay.continueFrom(snapshot);
+    boolean logContinuesSnapshot = snapshot == null || replay.continueFrom(snapshot);
     BootState boot = replay.boot();
     this.incarnation = boot.incarnation();
     this.state = boot.state();
     this.written = new LogRecord.Start(replay.lastIndex(), replay.lastTerm());
     this.lastIndex = written.index();
-    if (last != null && goesOn) {
+    if (last != null && logContinuesSnapshot) {
       this.writer = last;
       writer.append(List.of(new LogRecord.Boot(self, incarnation)));
     } else {
-      this.writer = segments.create(head(), lastIndex);
+      this.writer = segments.create(preamble(), lastIndex);
       if (last != null) {
         last.close();
       }
@@ -176,7 +176,7 @@ public final class LogStorage implements AutoCloseable {
       return new Opened(replay.boot(), storage);
     } catch (IOException e) {
       directory.close();
-      throw explained(e, directory.path());
+      throw asStorageException(e, directory.path());
     } catch (RuntimeException | Error e) {
       directory.close();
       throw e;
@@ -193,23 +193,24 @@ public final class LogStorage implements AutoCloseable {
       return;
     }
     for (Effect.Persist persist : batch) {
-      held.add(persist);
-      heldBytes += persist.entries().stream().mapToLong(EntryCodec::sizeBytes).sum();
+      buffered.add(persist);
+      bufferedBytes += persist.entries().stream().mapToLong(EntryCodec::sizeBytes).sum();
     }
-    if (heldBytes >= HELD_BYTES || clockNanos.getAsLong() - flushedNanos >= FLUSH_NANOS) {
+    if (bufferedBytes >= MAX_BUFFERED_BYTES
+        || clockNanos.getAsLong() - flushedNanos >= FLUSH_NANOS) {
       flush();
     }
   }
 
   private void flush() throws IOException {
-    writeNow(held);
-    held.clear();
-    heldBytes = 0;
+    writeNow(buffered);
+    buffered.clear();
+    bufferedBytes = 0;
     flushedNanos = clockNanos.getAsLong();
   }
 
   private void writeNow(List<Effect.Persist> batch) throws IOException {
-    checkWorks();
+    checkNotFailed();
     try {
       writeGroups(batch);
     } catch (IOException e) {
@@ -219,12 +220,12 @@ public final class LogStorage implements AutoCloseable {
 
   private void fail(IOException e) throws IOException {
     if (policy.keeps(Rule.STOP_WHEN_THE_DISK_FAILS)) {
-      failure = explained(e, directory.path());
+      failure = asStorageException(e, directory.path());
       throw failure;
     }
   }
 
-  private void checkWorks() throws IOException {
+  private void checkNotFailed() throws IOException {
     if (failure != null) {
       throw new StorageException("the log failed before and is not written again", failure);
     }
@@ -232,7 +233,7 @@ public final class LogStorage implements AutoCloseable {
 
   private void writeGroups(List<Effect.Persist> batch) throws IOException {
     var group = new ArrayList<LogRecord>();
-    int gathered = 0;
+    int pendingBytes = 0;
     for (Effect.Persist persist : batch) {
       if (persist.snapshot() != null) {
         if (persist.state() != null) {
@@ -241,18 +242,18 @@ public final class LogStorage implements AutoCloseable {
         }
         append(group);
         group.clear();
-        gathered = 0;
-        restart(persist.snapshot());
+        pendingBytes = 0;
+        installSnapshot(persist.snapshot());
       }
       for (LogRecord record : records(persist)) {
         int recordBytes = record.sizeBytes();
-        if (!group.isEmpty() && gathered + recordBytes > groupBytes) {
+        if (!group.isEmpty() && pendingBytes + recordBytes > groupBytes) {
           append(group);
           group.clear();
-          gathered = 0;
+          pendingBytes = 0;
         }
         group.add(record);
-        gathered += recordBytes;
+        pendingBytes += recordBytes;
       }
     }
     append(group);
@@ -296,27 +297,27 @@ public final class LogStorage implements AutoCloseable {
   }
 
   private long segmentLimitBytes() {
-    int doublings = Math.min(segments.count() / MANY_FILES, MAX_DOUBLINGS);
+    int doublings = Math.min(segments.count() / SEGMENTS_PER_DOUBLING, MAX_DOUBLINGS);
     long bytes = Math.min((long) segmentBytes << doublings, SEGMENT_BYTES);
     // Each segment starts with the durable state. If that is large, small segments would consist
     // mostly of copies of it.
-    return headBytes > LONG_HEAD_BYTES ? Math.max(bytes, 2 * headBytes) : bytes;
+    return preambleBytes > LARGE_PREAMBLE_BYTES ? Math.max(bytes, 2 * preambleBytes) : bytes;
   }
 
   private void beginSegment() throws IOException {
     writer.finish();
-    writer = segments.create(head(), written.index());
-    headBytes = writer.sizeBytes();
-    grownBytes += headBytes;
+    writer = segments.create(preamble(), written.index());
+    preambleBytes = writer.sizeBytes();
+    grownBytes += preambleBytes;
   }
 
   /** Replaces the whole log with a snapshot received from another node. */
-  private void restart(Snapshot snapshot) throws IOException {
-    giveUpSnapshot(); // A local snapshot in progress covers fewer entries.
-    unfinished = snapshots.begin(snapshot);
-    while (unfinished.writeMore(0)) {}
-    finish(unfinished, snapshot);
-    unfinished = null;
+  private void installSnapshot(Snapshot snapshot) throws IOException {
+    abortSnapshot(); // A local snapshot in progress covers fewer entries.
+    snapshotWriter = snapshots.begin(snapshot);
+    while (snapshotWriter.writeMore(0)) {}
+    finish(snapshotWriter, snapshot);
+    snapshotWriter = null;
     written = new LogRecord.Start(snapshot.index(), snapshot.term());
     lastIndex = written.index();
     dropUpTo(lastIndex);
@@ -334,9 +335,9 @@ public final class LogStorage implements AutoCloseable {
    * complete.
    */
   public boolean compactMore(Compaction wanted) throws IOException {
-    checkWorks();
+    checkNotFailed();
     try {
-      return compactFurther(wanted);
+      return compactionStep(wanted);
     } catch (IOException e) {
       fail(e);
       return false;
@@ -347,30 +348,30 @@ public final class LogStorage implements AutoCloseable {
    * Writes a chunk of the snapshot, and renames the file after the last one. The following call,
    * when the rename is durable, deletes the files that the snapshot replaces.
    */
-  private boolean compactFurther(Compaction wanted) throws IOException {
+  private boolean compactionStep(Compaction wanted) throws IOException {
     if (!wanted.equals(compaction)) {
       if (wanted.snapshot().index() <= snapshotIndex) {
         return false;
       }
-      giveUpSnapshot();
-      unfinished = snapshots.begin(wanted.snapshot());
+      abortSnapshot();
+      snapshotWriter = snapshots.begin(wanted.snapshot());
       compaction = wanted;
       grownBytes = 0;
       if (!policy.keeps(Rule.KEEP_LOG_FOR_SNAPSHOT)) {
         dropUpTo(wanted.index());
       }
     }
-    if (unfinished == null) {
+    if (snapshotWriter == null) {
       dropUpTo(wanted.index());
       snapshots.keepOnly(wanted.snapshot());
       compaction = null;
       return false;
     }
-    boolean more = unfinished.writeMore(grownBytes);
+    boolean more = snapshotWriter.writeMore(grownBytes);
     grownBytes = 0;
     if (!more) {
-      finish(unfinished, wanted.snapshot());
-      unfinished = null;
+      finish(snapshotWriter, wanted.snapshot());
+      snapshotWriter = null;
     }
     return true;
   }
@@ -391,11 +392,11 @@ public final class LogStorage implements AutoCloseable {
     snapshotBytes = file.sizeBytes();
   }
 
-  private void giveUpSnapshot() throws IOException {
-    if (unfinished != null) {
-      unfinished.close();
+  private void abortSnapshot() throws IOException {
+    if (snapshotWriter != null) {
+      snapshotWriter.close();
     }
-    unfinished = null;
+    snapshotWriter = null;
     compaction = null;
   }
 
@@ -403,11 +404,11 @@ public final class LogStorage implements AutoCloseable {
     return snapshotBytes;
   }
 
-  private List<LogRecord> head() {
+  private List<LogRecord> preamble() {
     return List.of(new LogRecord.Boot(self, incarnation), new LogRecord.State(state), written);
   }
 
-  private static IOException explained(IOException e, Path directory) {
+  private static IOException asStorageException(IOException e, Path directory) {
     if (e instanceof StorageException) {
       return e;
     }
@@ -426,12 +427,12 @@ public final class LogStorage implements AutoCloseable {
   public void close() throws IOException {
     try (directory) { // Release the directory lock last.
       try {
-        if (!held.isEmpty()) {
+        if (!buffered.isEmpty()) {
           flush();
         }
-        giveUpSnapshot();
+        abortSnapshot();
         if (failure == null) {
-          writer.cutRoom(); // Not synced: recovery truncates any remainder.
+          writer.truncatePreallocation(); // Not synced: recovery truncates any remainder.
         }
       } finally {
         writer.close();

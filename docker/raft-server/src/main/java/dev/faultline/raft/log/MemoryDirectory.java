@@ -130,8 +130,8 @@ public final class MemoryDirectory implements LogDirectory {
   public void crash(RandomGenerator torn) {
     open = new HashSet<>();
     synced.clear();
-    int kept = changedNames.isEmpty() ? 0 : torn.nextInt(changedNames.size() + 1);
-    names = kept == 0 ? new TreeMap<>(durableNames) : changedNames.get(kept - 1);
+    int survivors = changedNames.isEmpty() ? 0 : torn.nextInt(changedNames.size() + 1);
+    names = survivors == 0 ? new TreeMap<>(durableNames) : changedNames.get(survivors - 1);
     persistNames();
     names.values().forEach(content -> content.crash(torn));
   }

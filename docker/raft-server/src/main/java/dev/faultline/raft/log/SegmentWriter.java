@@ -66,7 +66,7 @@ final class SegmentWriter implements AutoCloseable {
   }
 
   /** Truncates the preallocated space, and returns whether there was any. */
-  boolean cutRoom() throws IOException {
+  boolean truncatePreallocation() throws IOException {
     boolean hasRoom = roomOffset > endOffset;
     if (hasRoom) {
       file.truncate(endOffset);
@@ -80,7 +80,7 @@ final class SegmentWriter implements AutoCloseable {
    * preallocated space.
    */
   void finish() throws IOException {
-    if (cutRoom()) {
+    if (truncatePreallocation()) {
       file.sync();
     }
     close();

@@ -84,10 +84,10 @@ record SnapshotDirectory(LogDirectory directory, RandomGenerator salts, NodePoli
     }
   }
 
-  void keepOnly(@Nullable Snapshot kept) throws IOException {
+  void keepOnly(@Nullable Snapshot retained) throws IOException {
     directory.delete(UNFINISHED);
     for (String name : names()) {
-      if (kept == null || !name.equals(name(kept))) {
+      if (retained == null || !name.equals(name(retained))) {
         directory.delete(name);
       }
     }

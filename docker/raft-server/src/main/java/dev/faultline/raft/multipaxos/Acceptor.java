@@ -39,8 +39,8 @@ final class Acceptor {
 
   private long answeredRound;
 
-  private long askedNanos;
-  private boolean asked;
+  private long catchUpRequestedNanos;
+  private boolean catchUpRequested;
   private long knownSlot;
 
   Acceptor(PaxosNode node, PaxosState durable) {
@@ -89,7 +89,7 @@ final class Acceptor {
     }
     long number = request.number();
     if (request.firstSlot() <= node.chosen.lastIndex()) {
-      teach(from, request.firstSlot());
+      sendChosen(from, request.firstSlot());
     } else if (promise(number)) {
       node.heardOf(number);
       if (!from.equals(node.self())) {
@@ -145,47 +145,47 @@ final class Acceptor {
     while (node.chosen.lastIndex() < request.learnt()) {
       Proposal<Entry> next = accepted.get(node.chosen.lastIndex() + 1);
       if (next == null || next.number() != request.number()) {
-        ask(from);
+        requestCatchUp(from);
         return;
       }
       node.chosen.learn(next.value());
     }
   }
 
-  private void ask(NodeId teacher) {
-    boolean late = node.nowNanos() - askedNanos >= node.config().heartbeat().toNanos();
-    if (!asked || late) {
-      asked = true;
-      askedNanos = node.nowNanos();
+  private void requestCatchUp(NodeId source) {
+    boolean late = node.nowNanos() - catchUpRequestedNanos >= node.config().heartbeat().toNanos();
+    if (!catchUpRequested || late) {
+      catchUpRequested = true;
+      catchUpRequestedNanos = node.nowNanos();
       node.send(
-          teacher, new MultiPaxosMessage.LearnRequest(node.term(), node.chosen.lastIndex() + 1));
+          source, new MultiPaxosMessage.LearnRequest(node.term(), node.chosen.lastIndex() + 1));
     }
   }
 
   void onLearnt(NodeId from, MultiPaxosMessage.Learnt learnt) {
     learnt.chosen().forEach(node.chosen::learn);
-    asked = false;
+    catchUpRequested = false;
     if (node.chosen.lastIndex() < knownSlot && !from.equals(node.self())) {
-      ask(from);
+      requestCatchUp(from);
     }
   }
 
   /**
-   * Sends {@code student} the chosen entries from {@code slot} onward, if there are any, or a
+   * Sends {@code learner} the chosen entries from {@code slot} onward, if there are any, or a
    * snapshot if they have been compacted. If the student is this node, it learned them while its
    * request was waiting for the disk, so it is sent an empty message that prompts it to ask again.
    */
-  void teach(NodeId student, long slot) {
+  void sendChosen(NodeId learner, long slot) {
     if (slot > node.chosen.lastIndex()) {
       return;
     }
-    if (student.equals(node.self())) {
-      node.send(student, new MultiPaxosMessage.Learnt(node.term(), List.of()));
+    if (learner.equals(node.self())) {
+      node.send(learner, new MultiPaxosMessage.Learnt(node.term(), List.of()));
     } else if (node.chosen.has(slot)) {
       List<Entry> batch = node.chosen.batch(slot, node.config().maxBatchBytes());
-      node.send(student, new MultiPaxosMessage.Learnt(node.term(), batch));
+      node.send(learner, new MultiPaxosMessage.Learnt(node.term(), batch));
     } else {
-      node.emit(new Effect.SendSnapshot(student));
+      node.emit(new Effect.SendSnapshot(learner));
     }
   }
 }

@@ -32,7 +32,7 @@ final class Disk {
   private final Deque<Held> held = new ArrayDeque<>();
   private long changes;
   private Write done;
-  private @Nullable Write underWay;
+  private @Nullable Write inFlight;
 
   /** A snapshot that replaces the log in the next write, or null. */
   private @Nullable Snapshot snapshot;
@@ -46,7 +46,7 @@ final class Disk {
   }
 
   boolean isBusy() {
-    return underWay != null;
+    return inFlight != null;
   }
 
   void restart(Snapshot newSnapshot) {
@@ -83,16 +83,16 @@ final class Disk {
             changed ? state.get() : null,
             snapshot,
             log.slice(known + 1, write.slot()));
-    underWay = write;
+    inFlight = write;
     snapshot = null;
     return effect;
   }
 
   void persisted(long sequence) {
-    if (underWay == null || underWay.sequence() != sequence) {
-      throw new IllegalStateException("write " + sequence + " is done, but not " + underWay);
+    if (inFlight == null || inFlight.sequence() != sequence) {
+      throw new IllegalStateException("write " + sequence + " is done, but not " + inFlight);
     }
-    done = underWay;
-    underWay = null;
+    done = inFlight;
+    inFlight = null;
   }
 }

@@ -123,7 +123,7 @@ final class Leadership {
     }
   }
 
-  void conclude() {
+  void finishStep() {
     while (!open.isEmpty() && open.firstKey() <= chosen.lastIndex()) {
       close(open.firstKey());
     }
@@ -131,7 +131,7 @@ final class Leadership {
     sentSlot = Math.max(sentSlot, chosen.lastIndex());
     List<Entry> batch = nextBatch();
     if (!batch.isEmpty()) {
-      ask(batch);
+      sendAccept(batch);
     }
     reads.confirmUpTo(
         reachedByMajority(Contact::round),
@@ -139,10 +139,10 @@ final class Leadership {
             node.send(origin, new MultiPaxosMessage.ReadResponse(node.term(), token, slot)));
     if (reads.wantsRound()) {
       beginRound();
-      ask(List.of());
+      sendAccept(List.of());
     }
     if (chosen.lastIndex() > announcedSlot) {
-      ask(List.of());
+      sendAccept(List.of());
     }
   }
 
@@ -163,7 +163,7 @@ final class Leadership {
     return batch;
   }
 
-  private void ask(List<Entry> entries) {
+  private void sendAccept(List<Entry> entries) {
     announcedSlot = chosen.lastIndex();
     var request = new MultiPaxosMessage.Accept(number, entries, announcedSlot, reads.round());
     node.configuration().voters().forEach(acceptor -> node.send(acceptor, request));
@@ -183,12 +183,12 @@ final class Leadership {
     lastHeartbeatNanos = node.nowNanos();
     heartbeatNanos = lastHeartbeatNanos + node.config().heartbeat().toNanos();
     beginRound();
-    ask(List.of());
+    sendAccept(List.of());
     List<Entry> unanswered =
         open.headMap(repeatableSlot, true).values().stream().map(Open::entry).toList();
     repeatableSlot = sentSlot;
     if (!unanswered.isEmpty()) {
-      ask(unanswered);
+      sendAccept(unanswered);
     }
   }
 

@@ -68,7 +68,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     for (Input input : inputs) {
       take(input);
     }
-    conclude();
+    finishStep();
     return effects();
   }
 
@@ -86,7 +86,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       case Input.Compact(long slot, long unused) ->
           chosen.compact(Math.min(slot, disk.durableSlot()));
       case Input.SnapshotReceived(Snapshot snapshot) -> arrived = snapshot;
-      case Input.MakeWay() -> {} // No leadership transfer: the others time out.
+      case Input.TransferLeadership() -> {} // No leadership transfer: the others time out.
     }
   }
 
@@ -95,11 +95,11 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
       case MultiPaxosMessage.Prepare request -> acceptor.onPrepare(from, request);
       case MultiPaxosMessage.Promise promise -> onPromise(from, promise);
       case MultiPaxosMessage.Accept request -> acceptor.onAccept(from, request);
-      case MultiPaxosMessage.LearnRequest(var unused, long slot) -> acceptor.teach(from, slot);
+      case MultiPaxosMessage.LearnRequest(var unused, long slot) -> acceptor.sendChosen(from, slot);
       case MultiPaxosMessage.Learnt learnt -> {
         acceptor.onLearnt(from, learnt);
         if (preparation != null) { // The sender promises once this node has caught up.
-          preparation.ask(from);
+          preparation.sendPrepare(from);
         }
       }
       case MultiPaxosMessage.ReadResponse(var unused, long token, long slot) ->
@@ -118,7 +118,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     }
   }
 
-  private void conclude() {
+  private void finishStep() {
     if (arrived != null && !disk.isBusy()) {
       restart(arrived);
       arrived = null;
@@ -141,7 +141,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
   /** Runs the leader's end-of-step work, and sends the messages whose disk write has completed. */
   private void advance() {
     if (leadership != null) {
-      leadership.conclude();
+      leadership.finishStep();
     }
     disk.release(this::send);
   }
@@ -183,26 +183,26 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
    * before it contacts others, so that no later incarnation reuses it.
    */
   void prepare() {
-    int place = configuration().voters().headSet(self()).size();
-    long number = policy.nextNumber(latest, place, configuration().voters().size());
+    int rank = configuration().voters().headSet(self()).size();
+    long number = policy.nextNumber(latest, rank, configuration().voters().size());
     heardOf(number);
     acceptor.promise(number);
-    become(Role.CANDIDATE, null, role() == Role.LEADER ? self() : null);
+    changeRole(Role.CANDIDATE, null, role() == Role.LEADER ? self() : null);
     preparation = new PreparePhase(this, number);
-    preparation.ask();
+    preparation.sendPrepare();
   }
 
   private void onPromise(NodeId from, MultiPaxosMessage.Promise promise) {
     PreparePhase preparing = preparation;
     if (preparing != null && preparing.isDoneWith(from, promise)) {
-      become(Role.LEADER, self(), self());
+      changeRole(Role.LEADER, self(), self());
       leadership = new Leadership(this, preparing);
       leadership.sendHeartbeats();
     }
   }
 
   void follow(@Nullable NodeId newLeader) {
-    become(Role.FOLLOWER, newLeader, newLeader);
+    changeRole(Role.FOLLOWER, newLeader, newLeader);
   }
 
   /**
@@ -210,11 +210,12 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
    * become leader.
    */
   void await(NodeId proposer) {
-    become(Role.FOLLOWER, null, proposer.equals(leaseholder) ? proposer : null);
+    changeRole(Role.FOLLOWER, null, proposer.equals(leaseholder) ? proposer : null);
   }
 
-  private void become(Role newRole, @Nullable NodeId newLeader, @Nullable NodeId newLeaseholder) {
-    become(newRole, newLeader);
+  private void changeRole(
+      Role newRole, @Nullable NodeId newLeader, @Nullable NodeId newLeaseholder) {
+    changeRole(newRole, newLeader);
     leaseholder = newLeaseholder;
     preparation = null;
     leadership = null;
@@ -243,7 +244,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
     if (leadership != null) {
       leadership.tick();
     } else if (preparation != null && latest <= preparation.number) {
-      preparation.ask();
+      preparation.sendPrepare();
     } else {
       prepare();
     }
@@ -277,7 +278,7 @@ final class PaxosNode extends Participant implements Consensus, LeaderRoute {
   }
 
   @Override
-  public void askReadIndex(NodeId leader, long token) {
+  public void requestReadIndex(NodeId leader, long token) {
     send(leader, new MultiPaxosMessage.ReadRequest(latest, token));
   }
 

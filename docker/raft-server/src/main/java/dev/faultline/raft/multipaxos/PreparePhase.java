@@ -27,12 +27,12 @@ final class PreparePhase {
     return repeatNanos;
   }
 
-  void ask() {
+  void sendPrepare() {
     repeatNanos = node.nowNanos() + node.config().heartbeat().toNanos();
-    node.configuration().voters().forEach(this::ask);
+    node.configuration().voters().forEach(this::sendPrepare);
   }
 
-  void ask(NodeId acceptor) {
+  void sendPrepare(NodeId acceptor) {
     if (!promises.containsKey(acceptor)) {
       node.disk.hold(acceptor, new MultiPaxosMessage.Prepare(number, node.chosen.lastIndex() + 1));
     }

@@ -60,7 +60,7 @@ final class ClientRequests<R> implements ConsensusNode<R> {
           proposals.release();
           proposalBytes.release(command.length);
         });
-    ask(new NodeEvent.Proposed<>(command, answer));
+    submit(new NodeEvent.Proposed<>(command, answer));
     return answer;
   }
 
@@ -76,11 +76,11 @@ final class ClientRequests<R> implements ConsensusNode<R> {
     }
     var answer = new CompletableFuture<Long>();
     var unused = answer.whenComplete((unused2, unused3) -> reads.release());
-    ask(new NodeEvent.ReadAsked<>(answer));
+    submit(new NodeEvent.ReadRequested<>(answer));
     return answer;
   }
 
-  private void ask(NodeEvent<R> event) {
+  private void submit(NodeEvent<R> event) {
     if (!intake.test(event)) {
       Node.refuse(event);
     }
@@ -91,7 +91,7 @@ final class ClientRequests<R> implements ConsensusNode<R> {
     return status.get();
   }
 
-  int proposalsUnderWay() {
+  int proposalsInFlight() {
     return MAX_PROPOSALS - proposals.availablePermits();
   }
 }

@@ -116,7 +116,7 @@ public final class Node<R> {
     for (Effect effect : consensus.step(inputs, nowNanos, entropy)) {
       run(effect);
     }
-    snapshots.conclude(nowNanos);
+    snapshots.finishStep(nowNanos);
   }
 
   private @Nullable Input input(NodeEvent<R> event, long nowNanos) {
@@ -126,10 +126,10 @@ public final class Node<R> {
       case NodeEvent.Arrived<R> arrived -> new Input.Receive(arrived.from(), arrived.message());
       case NodeEvent.Proposed<R> proposed ->
           new Input.Propose(proposals.add(proposed.answer()), proposed.command());
-      case NodeEvent.ReadAsked<R> read -> new Input.Read(reads.add(read.answer()));
+      case NodeEvent.ReadRequested<R> read -> new Input.Read(reads.add(read.answer()));
       case NodeEvent.Persisted<R> persisted -> new Input.Persisted(persisted.sequence());
       case NodeEvent.Compacted<R> done -> snapshots.written(done, nowNanos);
-      case NodeEvent.Ending<R> unused -> new Input.MakeWay();
+      case NodeEvent.Ending<R> unused -> new Input.TransferLeadership();
     };
   }
 
@@ -224,7 +224,7 @@ public final class Node<R> {
     switch (event) {
       case NodeEvent.Proposed<R> proposed ->
           proposed.answer().completeExceptionally(new DroppedException(Reason.STOPPED, true));
-      case NodeEvent.ReadAsked<R> read ->
+      case NodeEvent.ReadRequested<R> read ->
           read.answer().completeExceptionally(new DroppedException(Reason.STOPPED, false));
       case NodeEvent.Arrived<R> unused -> {}
       case NodeEvent.Persisted<R> unused -> {}
@@ -240,7 +240,7 @@ public final class Node<R> {
     @SuppressWarnings("ArrayRecordComponent") // Opaque bytes; events are never compared.
     record Proposed<R>(byte[] command, CompletableFuture<R> answer) implements NodeEvent<R> {}
 
-    record ReadAsked<R>(CompletableFuture<Long> answer) implements NodeEvent<R> {}
+    record ReadRequested<R>(CompletableFuture<Long> answer) implements NodeEvent<R> {}
 
     record Persisted<R>(long sequence) implements NodeEvent<R> {}
 

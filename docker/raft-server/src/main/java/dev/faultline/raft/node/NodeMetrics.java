@@ -79,14 +79,14 @@ public final class NodeMetrics {
   }
 
   /** Counts a snapshot transfer. Must be called on the node's thread. */
-  private void count(String way, String label, NodeId peer) {
+  private void count(String direction, String label, NodeId peer) {
     transfers
         .computeIfAbsent(
-            way + peer,
+            direction + peer,
             unused ->
                 metrics.counter(
-                    "etcd_network_snapshot_" + way + "_success",
-                    "Total number of successful snapshot " + way + "s",
+                    "etcd_network_snapshot_" + direction + "_success",
+                    "Total number of successful snapshot " + direction + "s",
                     Map.of(label, peer.name())))
         .increment();
   }

@@ -278,7 +278,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
       var server =
           new NodeRuntime<>(
               config, protocol, stateMachine, thread, transport, opened, clock, metrics, onFatal);
-      metrics.watch(registry, server::status, server.requests::proposalsUnderWay);
+      metrics.watch(registry, server::status, server.requests::proposalsInFlight);
       runtime.set(server);
       server.disk.start();
       thread.execute(() -> server.run(server.loop::scheduleWakeUp));
@@ -319,7 +319,7 @@ public final class NodeRuntime<R> implements ConsensusNode<R>, AutoCloseable {
   }
 
   /** Transfers leadership, if this node is the leader and another node can take over. */
-  public void makeWay() {
+  public void transferLeadership() {
     take(new NodeEvent.Ending<>());
   }
 

@@ -65,7 +65,7 @@ final class SnapshotSender {
     private int wanted;
 
     /** The time at which the current part was first sent. */
-    private long begunNanos;
+    private long startedNanos;
 
     private long sentNanos;
     private long answeredNanos;
@@ -74,7 +74,7 @@ final class SnapshotSender {
 
     Transfer(long number, Snapshot snapshot, long nowNanos) {
       this.number = number;
-      this.begunNanos = nowNanos;
+      this.startedNanos = nowNanos;
       this.answeredNanos = nowNanos;
       this.snapshot = snapshot;
       this.blocks = snapshot.contents().iterator();
@@ -98,9 +98,9 @@ final class SnapshotSender {
     void arrived(long nowNanos) {
       int sizeBytes = part.bytes().length;
       if (sizeBytes >= MIN_SAMPLE_BYTES) {
-        nanosForEachByte = Math.max(NANOS_FOR_EACH_BYTE, (nowNanos - begunNanos) / sizeBytes);
+        nanosForEachByte = Math.max(NANOS_FOR_EACH_BYTE, (nowNanos - startedNanos) / sizeBytes);
       }
-      begunNanos = nowNanos;
+      startedNanos = nowNanos;
     }
 
     boolean turnToWanted() {

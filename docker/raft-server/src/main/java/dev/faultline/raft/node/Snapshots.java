@@ -46,7 +46,7 @@ public final class Snapshots {
    * which case its size applies. A node that receives data faster than clients write it can then
    * catch up, because it has the snapshot before the log has grown by that much.
    */
-  private static final long MAX_KEPT_BYTES = 16 << 20;
+  private static final long MAX_RETAINED_LOG_BYTES = 16 << 20;
 
   /** The distance in bytes between marks, which map log indexes to byte positions. */
   private static final long MARK_BYTES = 1 << 20;
@@ -62,7 +62,7 @@ public final class Snapshots {
   private final SnapshotReceiver receiver;
   private final NodeMetrics metrics;
   private final Set<NodeId> wantedBy = new TreeSet<>();
-  private long begunNanos;
+  private long startedNanos;
   private long lastIndex;
   private long lastSizeBytes;
   private long appliedIndex;
@@ -121,7 +121,8 @@ public final class Snapshots {
 
   /** Returns the highest index that is too old to be retained for any follower. */
   private long tooOld() {
-    long maxBytes = Math.max(Math.min(MAX_KEPT_BYTES, config.maxHeldBytes()), lastSizeBytes);
+    long maxBytes =
+        Math.max(Math.min(MAX_RETAINED_LOG_BYTES, config.maxHeldBytes()), lastSizeBytes);
     while (appliedBytes - marks.getFirst().appliedBytes() > maxBytes) {
       marks.removeFirst();
     }
@@ -150,7 +151,7 @@ public final class Snapshots {
   }
 
   Input written(NodeEvent.Compacted<?> done, long nowNanos) {
-    metrics.snapshots.record(nowNanos - begunNanos);
+    metrics.snapshots.record(nowNanos - startedNanos);
     if (done.snapshotIndex() == lastIndex) { // Otherwise a newer snapshot has replaced it.
       writing = false;
       lastSizeBytes = done.sizeBytes();
@@ -162,14 +163,14 @@ public final class Snapshots {
         Math.clamp(sender.forgettable(nowNanos), tooOld, done.index()), tooOld);
   }
 
-  void conclude(long nowNanos) {
+  void finishStep(long nowNanos) {
     if (!writing
         && appliedIndex - lastIndex >= config.count()
         && appliedBytes - lastAppliedBytes >= lastSizeBytes / GROWTH_DIVISOR) {
       writing = true;
       Snapshot snapshot = consensus.snapshot(stateMachine.contents());
       if (snapshot != null) { // Null means no snapshot support; do not ask again.
-        begunNanos = nowNanos;
+        startedNanos = nowNanos;
         lastIndex = snapshot.index();
         lastAppliedBytes = appliedBytes;
         world.compact(

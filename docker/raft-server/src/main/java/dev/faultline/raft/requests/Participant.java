@@ -117,7 +117,7 @@ public abstract class Participant {
     return leader;
   }
 
-  public final void become(Role newRole, @Nullable NodeId newLeader) {
+  public final void changeRole(Role newRole, @Nullable NodeId newLeader) {
     role = newRole;
     leader = newLeader;
   }
@@ -229,6 +229,6 @@ public abstract class Participant {
     long propose(NodeId leader, Payload.Command command);
 
     /** Requests a read index. The result is delivered to {@link ReadTable#indexKnown}. */
-    void askReadIndex(NodeId leader, long token);
+    void requestReadIndex(NodeId leader, long token);
   }
 }

@@ -32,7 +32,7 @@ public final class ReadRounds {
 
   private long round;
   private List<Waiter> arrived = new ArrayList<>();
-  private final Deque<Batch> underWay = new ArrayDeque<>();
+  private final Deque<Batch> inFlight = new ArrayDeque<>();
 
   public long round() {
     return round;
@@ -42,25 +42,25 @@ public final class ReadRounds {
     arrived.add(new Waiter(origin, token));
   }
 
-  public boolean isUnderWay() {
-    return !underWay.isEmpty();
+  public boolean isInFlight() {
+    return !inFlight.isEmpty();
   }
 
   public boolean wantsRound() {
-    return !arrived.isEmpty() && underWay.isEmpty();
+    return !arrived.isEmpty() && inFlight.isEmpty();
   }
 
   public void begin(long commitIndex, boolean takesReads) {
     round++;
     if (takesReads && !arrived.isEmpty()) {
-      underWay.addLast(new Batch(round, commitIndex, arrived));
+      inFlight.addLast(new Batch(round, commitIndex, arrived));
       arrived = new ArrayList<>();
     }
   }
 
   public void confirmUpTo(long confirmedRound, Answer answer) {
-    while (!underWay.isEmpty() && underWay.getFirst().round() <= confirmedRound) {
-      Batch batch = underWay.removeFirst();
+    while (!inFlight.isEmpty() && inFlight.getFirst().round() <= confirmedRound) {
+      Batch batch = inFlight.removeFirst();
       batch.waiters().forEach(read -> answer.give(read.origin(), read.token(), batch.index()));
     }
   }

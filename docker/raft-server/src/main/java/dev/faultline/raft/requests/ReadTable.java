@@ -38,7 +38,7 @@ public final class ReadTable extends RequestTable<Long> {
 
   @Override
   void send(LeaderRoute route, NodeId leader, long wireToken, Long token) {
-    route.askReadIndex(leader, wireToken);
+    route.requestReadIndex(leader, wireToken);
   }
 
   public void indexKnown(long wireToken, long index) {

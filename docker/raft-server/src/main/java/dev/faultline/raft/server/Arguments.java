@@ -45,11 +45,11 @@ final class Arguments {
    */
   Optional<ServerConfig> parse(List<String> args, PrintStream out) throws ConfigException {
     String configFile = null;
-    for (Iterator<String> words = args.iterator(); words.hasNext(); ) {
-      String word = words.next();
-      int equals = word.indexOf('=');
-      ServerOption option = named(equals < 0 ? word : word.substring(0, equals), word);
-      String value = equals < 0 ? valueOf(option, words) : word.substring(equals + 1);
+    for (Iterator<String> remaining = args.iterator(); remaining.hasNext(); ) {
+      String argument = remaining.next();
+      int equals = argument.indexOf('=');
+      ServerOption option = named(equals < 0 ? argument : argument.substring(0, equals), argument);
+      String value = equals < 0 ? valueOf(option, remaining) : argument.substring(equals + 1);
       if (!options.takeIfAbsent(option, value)) {
         throw new ConfigException(option.flag() + " is given twice");
       }
@@ -65,20 +65,20 @@ final class Arguments {
     return Optional.of(options.toConfig());
   }
 
-  private static ServerOption named(String flag, String word) throws ConfigException {
+  private static ServerOption named(String flag, String argument) throws ConfigException {
     List<String> flags = Arrays.stream(ServerOption.values()).map(ServerOption::flag).toList();
     return ServerOption.named(flag)
         .orElseThrow(() ->
             new ConfigException(
-                "unknown option '" + word + "'" + new NearestName(flags).hint(flag)));
+                "unknown option '" + argument + "'" + new NearestName(flags).hint(flag)));
   }
 
-  private static String valueOf(ServerOption option, Iterator<String> words)
+  private static String valueOf(ServerOption option, Iterator<String> remaining)
       throws ConfigException {
     if (option.isSwitch()) {
       return "true";
     }
-    String value = words.hasNext() ? words.next() : "";
+    String value = remaining.hasNext() ? remaining.next() : "";
     if (value.isEmpty() || ServerOption.named(value).isPresent()) {
       throw new ConfigException(option.flag() + " needs a value: " + option.argument);
     }

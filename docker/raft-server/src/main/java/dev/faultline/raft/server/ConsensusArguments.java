@@ -24,19 +24,19 @@ public record ConsensusArguments(
       Duration electionTimeout,
       List<String> more,
       @Nullable String deviation) {
-    List<String> words = new ArrayList<>();
-    words.add("--data-dir=none");
-    words.add("--protocol=" + protocol);
-    words.add("--heartbeat-interval=" + heartbeat.toMillis());
-    words.add("--election-timeout=" + electionTimeout.toMillis());
-    words.addAll(more);
+    List<String> flags = new ArrayList<>();
+    flags.add("--data-dir=none");
+    flags.add("--protocol=" + protocol);
+    flags.add("--heartbeat-interval=" + heartbeat.toMillis());
+    flags.add("--election-timeout=" + electionTimeout.toMillis());
+    flags.addAll(more);
     if (deviation != null) {
-      words.add("--deviation=" + deviation);
+      flags.add("--deviation=" + deviation);
     }
     try {
       ServerConfig config =
           new Arguments()
-              .parse(words, new PrintStream(OutputStream.nullOutputStream()))
+              .parse(flags, new PrintStream(OutputStream.nullOutputStream()))
               .orElseThrow(() -> new IllegalArgumentException("these ask for help: " + more));
       return new ConsensusArguments(
           protocol.create(config), config.snapshots(), config.compaction());

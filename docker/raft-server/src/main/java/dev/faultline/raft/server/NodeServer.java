@@ -51,7 +51,7 @@ final class NodeServer implements AutoCloseable {
   /** How long a leader that is shutting down waits for another node to take over. */
   private static final long HAND_OVER_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final long MOMENT_MILLIS = 5;
+  private static final long POLL_INTERVAL_MILLIS = 5;
 
   private final Deque<AutoCloseable> parts = new ArrayDeque<>();
   private final EtcdGrpcServer clients;
@@ -164,7 +164,7 @@ final class NodeServer implements AutoCloseable {
     if (ending == null || !leadsOthers(ending.status())) {
       return;
     }
-    ending.makeWay();
+    ending.transferLeadership();
     long endNanos = System.nanoTime() + HAND_OVER_NANOS;
     try {
       while (!followsAnother(ending.status())) {
@@ -172,7 +172,7 @@ final class NodeServer implements AutoCloseable {
           LOG.info("no other node took over the leadership in time"); // They may be stopping too.
           return;
         }
-        Thread.sleep(MOMENT_MILLIS);
+        Thread.sleep(POLL_INTERVAL_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

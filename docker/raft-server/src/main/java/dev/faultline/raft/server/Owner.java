@@ -34,7 +34,7 @@ final class Owner {
    * Environment variable set by an owner that has already configured the parent-death signal for
    * this process.
    */
-  private static final String ASKED = "FAULTLINE_PARENT_DEATH_SIGNAL";
+  private static final String SIGNAL_VARIABLE = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
   interface LibC extends Library {
     int prctl(int option, NativeLong argument);
@@ -89,7 +89,8 @@ final class Owner {
    * start-up time.
    */
   private static void dieWithParent() {
-    if (!System.getProperty("os.name", "").equals("Linux") || System.getenv(ASKED) != null) {
+    if (!System.getProperty("os.name", "").equals("Linux")
+        || System.getenv(SIGNAL_VARIABLE) != null) {
       return;
     }
     LibC c = Native.load("c", LibC.class);

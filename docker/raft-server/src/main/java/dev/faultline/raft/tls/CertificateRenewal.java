@@ -35,10 +35,10 @@ public final class CertificateRenewal implements AutoCloseable {
     this.clock = clock;
     var unused =
         thread.scheduleWithFixedDelay(
-            this::look, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            this::renewIfChanged, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  private void look() {
+  private void renewIfChanged() {
     for (Tls end : ends) {
       try {
         if (end.renew(clock.instant())) {

@@ -169,7 +169,7 @@ final class PeerLink {
   void ended(String why, boolean refused) {
     boolean worked = connection != null;
     connection = null;
-    if (closed || (worked && !config.policy().keeps(Rule.DIAL_AGAIN))) {
+    if (closed || (worked && !config.policy().keeps(Rule.RECONNECT))) {
       return;
     }
     ClusterNumbers cluster = config.cluster();

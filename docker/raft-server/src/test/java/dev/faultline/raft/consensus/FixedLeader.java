@@ -39,7 +39,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
     super(self, members, ProtocolConfig.standard(), NodePolicy.SOUND, boot, true);
     begin(nowNanos, 0);
     leader = members.voters().first();
-    become(isLeader() ? Role.LEADER : Role.FOLLOWER, leader);
+    changeRole(isLeader() ? Role.LEADER : Role.FOLLOWER, leader);
     log = new ArrayList<>(boot.log());
     handedToDisk = log.size();
     durable = log.size();
@@ -59,7 +59,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
             throw new IllegalStateException("this protocol makes no snapshots");
         case Input.SnapshotReceived unused ->
             throw new IllegalStateException("this protocol makes no snapshots");
-        case Input.MakeWay unused -> {}
+        case Input.TransferLeadership unused -> {}
       }
     }
     proposals().route(this);
@@ -146,7 +146,7 @@ final class FixedLeader extends Participant implements Consensus, LeaderRoute {
   }
 
   @Override
-  public void askReadIndex(NodeId to, long token) {
+  public void requestReadIndex(NodeId to, long token) {
     if (isLeader()) {
       reads().indexKnown(token, durable);
     } else {

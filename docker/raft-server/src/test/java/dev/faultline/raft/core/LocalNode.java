@@ -274,14 +274,14 @@ public final class LocalNode {
   }
 
   /** The node is told that it will end. */
-  void makeWay() {
+  void transfer() {
     step(new NodeEvent.Ending<>());
   }
 
   public Read read() {
     Read read = new Read(group.oracle().committedIndex());
     reads.add(read);
-    step(new NodeEvent.ReadAsked<>(read.answer));
+    step(new NodeEvent.ReadRequested<>(read.answer));
     return read;
   }
 

@@ -86,7 +86,7 @@ class MembershipTest {
   @Test
   void aLeaderThatEndsMakesWayAndLeavesNothingInTheLog() {
     group.favourNobody();
-    leader.makeWay();
+    leader.transfer();
     group.runUntil(
         "another one leads",
         () -> group.leader().filter(node -> node != leader).isPresent(),

@@ -40,7 +40,7 @@ public final class Trace {
       case Input.Persisted persisted -> persisted.toString();
       case Input.Compact compact -> compact.toString();
       case Input.SnapshotReceived(Snapshot snapshot) -> "received " + snapshot;
-      case Input.MakeWay makeWay -> makeWay.toString();
+      case Input.TransferLeadership transfer -> transfer.toString();
     };
   }
 

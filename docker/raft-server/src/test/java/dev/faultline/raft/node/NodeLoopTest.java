@@ -305,7 +305,7 @@ class NodeLoopTest {
 
   private CompletableFuture<Long> read() {
     var answer = new CompletableFuture<Long>();
-    put(new NodeEvent.ReadAsked<>(answer));
+    put(new NodeEvent.ReadRequested<>(answer));
     return answer;
   }
 

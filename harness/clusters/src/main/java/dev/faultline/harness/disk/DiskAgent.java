@@ -46,7 +46,7 @@ public final class DiskAgent {
     IS_GONE,
     /** Deletes all of the node's files, durably. */
     ERASE,
-    /** Sets the disk's fault {@linkplain #words state}. */
+    /** Sets the disk's fault {@linkplain #encode state}. */
     BECOME,
     /** Probes the disk and returns the observed state. */
     TRY_OUT
@@ -121,9 +121,9 @@ public final class DiskAgent {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     System.out.println(DONE);
     for (String line = in.readLine(); line != null; line = in.readLine()) {
-      List<String> words = Splitter.on(' ').limit(2).splitToList(line);
+      List<String> fields = Splitter.on(' ').limit(2).splitToList(line);
       try {
-        System.out.println(DONE + answer(Request.valueOf(words.getFirst()), words.getLast()));
+        System.out.println(DONE + answer(Request.valueOf(fields.getFirst()), fields.getLast()));
       } catch (IOException e) {
         System.out.println(FAILED + e.getMessage());
       }
@@ -151,18 +151,18 @@ public final class DiskAgent {
         disk.become(state(argument), nodeRuns);
         yield "";
       }
-      case TRY_OUT -> words(disk.tryOut(nodeRuns.getAsBoolean()));
+      case TRY_OUT -> encode(disk.tryOut(nodeRuns.getAsBoolean()));
     };
   }
 
   /** Encodes {@code state} for requests and responses. */
-  public static String words(DiskState state) {
+  public static String encode(DiskState state) {
     return state.syncDelay() + " " + state.full() + " " + state.failing() + " " + state.forgetful();
   }
 
-  /** Decodes a state that {@link #words} encoded. */
-  public static DiskState state(String words) {
-    List<String> parts = Splitter.on(' ').splitToList(words);
+  /** Decodes a state that {@link #encode} encoded. */
+  public static DiskState state(String encoded) {
+    List<String> parts = Splitter.on(' ').splitToList(encoded);
     return new DiskState(
         Duration.parse(parts.get(0)),
         Boolean.parseBoolean(parts.get(1)),

@@ -113,7 +113,7 @@ final class DiskFiles {
     return state;
   }
 
-  synchronized void become(DiskState next) {
+  synchronized void setState(DiskState next) {
     state = next;
   }
 

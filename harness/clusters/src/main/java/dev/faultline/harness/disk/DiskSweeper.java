@@ -14,8 +14,8 @@ public final class DiskSweeper implements Sweeper {
   private static final String KIND = "disk";
   private static final Path MOUNTS = Path.of("/proc/self/mounts");
 
-  static void note(RunLedger ledger, Path place) throws IOException {
-    ledger.note(KIND, place.toString());
+  static void note(RunLedger ledger, Path mountPoint) throws IOException {
+    ledger.note(KIND, mountPoint.toString());
   }
 
   @Override
@@ -24,29 +24,29 @@ public final class DiskSweeper implements Sweeper {
   }
 
   @Override
-  public List<String> sweep(List<String> words) throws IOException {
-    Path place = Path.of(RunLedger.unescape(String.join(" ", words)));
-    if (!isMounted(place)) {
+  public List<String> sweep(List<String> fields) throws IOException {
+    Path mountPoint = Path.of(RunLedger.unescape(String.join(" ", fields)));
+    if (!isMounted(mountPoint)) {
       return List.of();
     }
-    unmountAndDelete(place);
-    return List.of("disk " + place);
+    unmountAndDelete(mountPoint);
+    return List.of("disk " + mountPoint);
   }
 
-  static void unmountAndDelete(Path place) throws IOException {
-    if (isMounted(place)) {
-      FuseMount.unmount(place);
+  static void unmountAndDelete(Path mountPoint) throws IOException {
+    if (isMounted(mountPoint)) {
+      FuseMount.unmount(mountPoint);
     }
-    Files.deleteIfExists(place);
+    Files.deleteIfExists(mountPoint);
   }
 
   /**
-   * Returns whether a node's disk is mounted at {@code place}. {@code /proc/self/mounts} writes
-   * whitespace and backslashes in paths as octal escapes.
+   * Returns whether a node's disk is mounted at {@code mountPoint}. {@code /proc/self/mounts}
+   * writes whitespace and backslashes in paths as octal escapes.
    */
-  private static boolean isMounted(Path place) throws IOException {
+  private static boolean isMounted(Path mountPoint) throws IOException {
     String written =
-        place
+        mountPoint
             .toString()
             .replace("\\", "\\134")
             .replace(" ", "\\040")

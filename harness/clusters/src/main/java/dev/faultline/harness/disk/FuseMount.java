@@ -55,7 +55,7 @@ final class FuseMount {
    */
   private static final int VECTOR = 56;
 
-  private static final int WORD = 72;
+  private static final int DATA = 72;
   private static final int CONTROL = 80;
   private static final int CONTROL_BYTES = 24;
 
@@ -82,7 +82,7 @@ final class FuseMount {
         String program,
         @Nullable Pointer actions,
         @Nullable Pointer attributes,
-        String[] words,
+        String[] argv,
         String[] environment);
 
     int waitpid(int pid, @Nullable Pointer status, int options) throws LastErrorException;
@@ -168,7 +168,7 @@ final class FuseMount {
       message.setLong(24, 1);
       message.setPointer(32, message.share(CONTROL));
       message.setLong(40, CONTROL_BYTES);
-      message.setPointer(VECTOR, message.share(WORD));
+      message.setPointer(VECTOR, message.share(DATA));
       message.setLong(VECTOR + 8, 1);
       int received = LibC.INSTANCE.recvmsg(ends[0], message, MSG_CMSG_CLOEXEC).intValue();
       reap(pid.getValue());

@@ -35,11 +35,11 @@ public final class NodeDisk {
   private static final long STOPS_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  private final Path place;
+  private final Path nodePath;
   private final @Nullable DiskFiles files;
 
-  private NodeDisk(Path place, @Nullable DiskFiles files) {
-    this.place = place;
+  private NodeDisk(Path nodePath, @Nullable DiskFiles files) {
+    this.nodePath = nodePath;
     this.files = files;
   }
 
@@ -56,7 +56,7 @@ public final class NodeDisk {
    */
   public static NodeDisk mount(Path data, RunLedger ledger, RandomGenerator random)
       throws IOException {
-    DiskSweeper.note(ledger, placeFor(data));
+    DiskSweeper.note(ledger, createMountPoint(data));
     return mount(data, random);
   }
 
@@ -64,7 +64,7 @@ public final class NodeDisk {
    * Creates the mount point and returns its real path, since the mount table has symbolic links
    * resolved.
    */
-  private static Path placeFor(Path data) throws IOException {
+  private static Path createMountPoint(Path data) throws IOException {
     Files.createDirectories(data);
     return Files.createDirectories(data.resolveSibling(data.getFileName() + SUFFIX)).toRealPath();
   }
@@ -73,19 +73,19 @@ public final class NodeDisk {
    * Mounts a disk without recording it in a ledger. The caller is responsible for unmounting it.
    */
   static NodeDisk mount(Path data, RandomGenerator random) throws IOException {
-    Path place = placeFor(data);
+    Path mountPoint = createMountPoint(data);
     DiskFiles files = new DiskFiles(data, random);
-    FuseMount mount = FuseMount.over(place);
+    FuseMount mount = FuseMount.over(mountPoint);
     Thread.ofPlatform()
         .daemon()
         .name("disk-" + data.getFileName())
         .start(new FuseServer(mount, files));
-    return new NodeDisk(place, files);
+    return new NodeDisk(mountPoint, files);
   }
 
   /** Returns the absolute path of the directory in which the node must store its data. */
   public Path place() {
-    return place;
+    return nodePath;
   }
 
   public boolean canFail() {
@@ -119,17 +119,17 @@ public final class NodeDisk {
 
   /** Lets {@code corruption} back up the node's files. */
   public void backUp(Corruption corruption) throws IOException {
-    corruption.backUp(files == null ? place : files.directory());
+    corruption.backUp(files == null ? nodePath : files.directory());
   }
 
   /** Damages one of the node's files, durably. The node must be down. */
   public Optional<Damage> corrupt(Corruption corruption) throws IOException {
-    return files == null ? corruption.apply(place) : files.corrupt(corruption);
+    return files == null ? corruption.apply(nodePath) : files.corrupt(corruption);
   }
 
   /** Deletes all of the node's files, durably. The node must be down. */
   public void erase() throws IOException {
-    FileTree.empty(place);
+    FileTree.empty(nodePath);
     if (files != null) {
       files.onErased();
     }
@@ -141,7 +141,7 @@ public final class NodeDisk {
    * has exited or has survived the error by three seconds.
    */
   public void become(DiskState state, BooleanSupplier nodeRuns) throws IOException {
-    files().become(state);
+    files().setState(state);
     if (!nodeRuns.getAsBoolean()) {
       nodeIsGone();
     }
@@ -157,8 +157,8 @@ public final class NodeDisk {
    * unsynced writes can be observed only while the node is down.
    */
   public DiskState tryOut(boolean nodeRuns) throws IOException {
-    Path probe = place.resolve(DiskFiles.PROBE);
-    long begunNanos = System.nanoTime();
+    Path probe = nodePath.resolve(DiskFiles.PROBE);
+    long startedNanos = System.nanoTime();
     try (FileChannel file = FileChannel.open(probe, CREATE, TRUNCATE_EXISTING, WRITE)) {
       file.write(ByteBuffer.allocate(1), 0);
       file.force(false);
@@ -167,7 +167,7 @@ public final class NodeDisk {
       boolean full = ErrorNumber.of(e) == ErrorNumber.ENOSPC;
       return new DiskState(Duration.ZERO, full, !full, false);
     }
-    Duration taken = Duration.ofNanos(System.nanoTime() - begunNanos);
+    Duration taken = Duration.ofNanos(System.nanoTime() - startedNanos);
     if (!nodeRuns) {
       nodeIsGone();
     }
@@ -177,7 +177,7 @@ public final class NodeDisk {
   /** Unmounts the disk, keeping its data. */
   public void close() throws IOException {
     if (files != null) {
-      DiskSweeper.unmountAndDelete(place);
+      DiskSweeper.unmountAndDelete(nodePath);
       files.close();
     }
   }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** A command to run inside a running container, as with {@code docker exec}. */
-record ContainerCommand(List<String> words) {
+record ContainerCommand(List<String> argv) {
 
   private static final long SECONDS = 8;
 
@@ -21,7 +21,7 @@ record ContainerCommand(List<String> words) {
       String exec =
           client
               .execCreateCmd(container)
-              .withCmd(words.toArray(String[]::new))
+              .withCmd(argv.toArray(String[]::new))
               .withAttachStdout(true)
               .withAttachStderr(true)
               .exec()

@@ -23,9 +23,9 @@ import java.util.concurrent.locks.LockSupport;
 record ContainerHandle(DockerClient client, String id, String node) {
 
   private static final int PAUSE_ATTEMPTS = 10;
-  private static final long PAUSE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
-  private static final long GONE_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(8);
+  private static final long PAUSE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long KILL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(8);
 
   private static final String HEALTHY = "healthy";
 
@@ -91,12 +91,12 @@ record ContainerHandle(DockerClient client, String id, String node) {
     } catch (ConflictException unused) {
       // It exited just before the kill.
     }
-    long giveUp = System.nanoTime() + GONE_WITHIN_NANOS;
+    long deadlineNanos = System.nanoTime() + KILL_TIMEOUT_NANOS;
     while (isRunning()) {
-      if (System.nanoTime() - giveUp > 0) {
+      if (System.nanoTime() - deadlineNanos > 0) {
         throw new IOException("the container of " + node + " is still running after SIGKILL");
       }
-      LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
   }
 
@@ -117,7 +117,7 @@ record ContainerHandle(DockerClient client, String id, String node) {
         if (attempt == PAUSE_ATTEMPTS || !Boolean.TRUE.equals(state.getRunning())) {
           throw new IOException("cannot pause " + node + ": " + e.getMessage(), e);
         }
-        LockSupport.parkNanos(PAUSE_AGAIN_NANOS);
+        LockSupport.parkNanos(PAUSE_RETRY_NANOS);
       }
     }
   }

@@ -29,13 +29,13 @@ final class ContainerIncarnation {
   private final String id;
   private final String node;
   private final EngineWatch watch;
-  private final BooleanSupplier diskIsToBlame;
+  private final BooleanSupplier diskCausedExit;
   private final IntPredicate isExitAcceptable;
   private final NodeLogWriter output;
   private volatile AllowedExit allowed = AllowedExit.NONE;
   private volatile boolean hasExited;
   private volatile boolean isKilled;
-  private volatile boolean endBelieved;
+  private volatile boolean exitConfirmed;
 
   /**
    * Creates an incarnation.
@@ -49,14 +49,14 @@ final class ContainerIncarnation {
       String node,
       Path log,
       EngineWatch watch,
-      BooleanSupplier diskIsToBlame,
+      BooleanSupplier diskCausedExit,
       IntPredicate isExitAcceptable)
       throws IOException {
     this.client = client;
     this.id = id;
     this.node = node;
     this.watch = watch;
-    this.diskIsToBlame = diskIsToBlame;
+    this.diskCausedExit = diskCausedExit;
     this.isExitAcceptable = isExitAcceptable;
     this.output = new NodeLogWriter(log);
   }
@@ -90,13 +90,13 @@ final class ContainerIncarnation {
     public void onNext(WaitResponse end) {
       hasExited = true;
       awaitLog();
-      if (allowed.includes(end.getStatusCode()) || diskIsToBlame.getAsBoolean()) {
+      if (allowed.includes(end.getStatusCode()) || diskCausedExit.getAsBoolean()) {
         return;
       }
       if (isExitAcceptable.test(end.getStatusCode())) {
         allowed = AllowedExit.ANY;
       } else {
-        endBelieved = watch.exited(new NodeExit(node, end.getStatusCode()));
+        exitConfirmed = watch.exited(new NodeExit(node, end.getStatusCode()));
       }
     }
 
@@ -126,16 +126,16 @@ final class ContainerIncarnation {
   }
 
   /** Returns whether an exit is expected, or is explained by an injected disk error. */
-  boolean isEndExcused() {
-    return allowed != AllowedExit.NONE || diskIsToBlame.getAsBoolean();
+  boolean isExitExpected() {
+    return allowed != AllowedExit.NONE || diskCausedExit.getAsBoolean();
   }
 
   /**
    * Returns whether it has been confirmed that the container exited on its own, and not because the
    * engine shut down.
    */
-  boolean isEndBelieved() {
-    return endBelieved;
+  boolean isExitConfirmed() {
+    return exitConfirmed;
   }
 
   void awaitLog() {

@@ -40,7 +40,7 @@ public final class DockerSweeper implements Sweeper {
 
   private static final long FILTER_SECONDS = 20;
   private static final long GONE_SECONDS = 20;
-  private static final long LOOK_AGAIN_MILLIS = 50;
+  private static final long POLL_INTERVAL_MILLIS = 50;
 
   /** Records in {@code ledger} that its run is about to use the engine. */
   static void note(RunLedger ledger) throws IOException {
@@ -62,15 +62,15 @@ public final class DockerSweeper implements Sweeper {
   }
 
   @Override
-  public List<String> sweep(List<String> words) throws IOException {
-    if (words.isEmpty() || words.getFirst().isEmpty()) {
+  public List<String> sweep(List<String> fields) throws IOException {
+    if (fields.isEmpty() || fields.getFirst().isEmpty()) {
       return List.of(); // A torn record: the harness died before it created anything.
     }
-    String run = words.getFirst();
+    String run = fields.getFirst();
     try {
       DockerClient client = Engine.connect().client();
-      if (words.size() > 1) {
-        if (words.get(1).equals(FILTER)) {
+      if (fields.size() > 1) {
+        if (fields.get(1).equals(FILTER)) {
           removeFilter(client, run);
         }
         return List.of();
@@ -149,7 +149,7 @@ public final class DockerSweeper implements Sweeper {
       } catch (NotFoundException unused) {
         return;
       }
-      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(LOOK_AGAIN_MILLIS));
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_INTERVAL_MILLIS));
     }
     throw new IOException(
         "container " + container.getId() + " was not removed within " + GONE_SECONDS + " s");

@@ -66,7 +66,7 @@ public final class Engine {
           CompletableFuture.supplyAsync(() -> DockerClientFactory.instance().client(), CALLER)
               .orTimeout(CONNECT_SECONDS, TimeUnit.SECONDS)
               .join();
-      checkItIsTheOneAskedFor();
+      checkMatchesDockerHost();
       return new Engine(client);
     } catch (CompletionException e) {
       requireSocketAccess(System.getenv("DOCKER_HOST"), Files::isWritable);
@@ -108,14 +108,14 @@ public final class Engine {
    * Verifies that the engine is the one in {@code DOCKER_HOST}, if that is set. Testcontainers
    * falls back to the default sockets when that engine does not respond.
    */
-  private static void checkItIsTheOneAskedFor() throws EnvironmentException {
-    String asked = System.getenv("DOCKER_HOST");
+  private static void checkMatchesDockerHost() throws EnvironmentException {
+    String configuredHost = System.getenv("DOCKER_HOST");
     String found =
         String.valueOf(DockerClientFactory.instance().getTransportConfig().getDockerHost());
-    if (asked != null && !asked.isBlank() && !asked.equals(found)) {
-      requireSocketAccess(asked, Files::isWritable);
+    if (configuredHost != null && !configuredHost.isBlank() && !configuredHost.equals(found)) {
+      requireSocketAccess(configuredHost, Files::isWritable);
       throw new EnvironmentException(
-          "cannot connect to a container engine at DOCKER_HOST=" + asked,
+          "cannot connect to a container engine at DOCKER_HOST=" + configuredHost,
           "Start it, or unset DOCKER_HOST to use the engine at " + found + ".");
     }
   }

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  */
 record EngineImages(DockerClient client, Consumer<String> progress) implements Images.Sources {
 
-  private static final Duration PULL_WITHIN = Duration.ofSeconds(60);
+  private static final Duration PULL_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration BUILD_WITHIN = Duration.ofMinutes(15);
   private static final int LINES_SHOWN = 15;
 
@@ -53,11 +53,11 @@ record EngineImages(DockerClient client, Consumer<String> progress) implements I
     String why;
     try (ResultCallback.Adapter<PullResponseItem> pulling =
         client.pullImageCmd(withTag(reference)).start()) {
-      if (pulling.awaitCompletion(PULL_WITHIN.toSeconds(), TimeUnit.SECONDS)
+      if (pulling.awaitCompletion(PULL_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
           && isLocal(reference)) {
         return;
       }
-      why = "timed out after " + PULL_WITHIN.toSeconds() + " s";
+      why = "timed out after " + PULL_TIMEOUT.toSeconds() + " s";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       why = "interrupted";

@@ -16,9 +16,9 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class EngineWatch implements AutoCloseable {
 
-  private static final long LOOK_SECONDS = 2;
-  private static final int UNANSWERED_WHEN_GONE = 3;
-  private static final int LOOKS_AFTER_EXIT = 3;
+  private static final long POLL_INTERVAL_SECONDS = 2;
+  private static final int MAX_UNANSWERED_POLLS = 3;
+  private static final int POLLS_AFTER_EXIT = 3;
 
   private final Engine engine;
   private final ClusterEvents events;
@@ -34,12 +34,13 @@ final class EngineWatch implements AutoCloseable {
 
   void start() {
     var unused =
-        timer.scheduleWithFixedDelay(this::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        timer.scheduleWithFixedDelay(
+            this::poll, POLL_INTERVAL_SECONDS, POLL_INTERVAL_SECONDS, TimeUnit.SECONDS);
   }
 
-  private void look() {
+  private void poll() {
     unanswered = engine.answers() ? 0 : unanswered + 1;
-    if (unanswered == UNANSWERED_WHEN_GONE) {
+    if (unanswered == MAX_UNANSWERED_POLLS) {
       events.lost("the container engine stopped responding");
     }
   }
@@ -52,7 +53,7 @@ final class EngineWatch implements AutoCloseable {
    */
   boolean exited(NodeExit exit) {
     boolean engineStays = exit.exitCode() >= 0 && engine.answers();
-    for (int i = 0; engineStays && i < LOOKS_AFTER_EXIT; i++) {
+    for (int i = 0; engineStays && i < POLLS_AFTER_EXIT; i++) {
       LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
       engineStays = engine.answers();
     }

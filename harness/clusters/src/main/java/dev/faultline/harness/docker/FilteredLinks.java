@@ -28,7 +28,7 @@ import java.util.concurrent.Executor;
 final class FilteredLinks implements ClusterLinks {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration CLEANSE_WITHIN = Duration.ofSeconds(3);
+  private static final Duration RESET_TIMEOUT = Duration.ofSeconds(3);
 
   private final PacketFilter filter;
   private final Map<String, Pod> pods;
@@ -71,7 +71,7 @@ final class FilteredLinks implements ClusterLinks {
     CompletableFuture<Set<Link>> edit =
         lastEdit.handle((unused, unused2) -> wanted).thenApplyAsync(this::shapeNow, workers);
     lastEdit = edit;
-    return edit.thenCompose(this::cleanse).minimalCompletionStage();
+    return edit.thenCompose(this::resetConnections).minimalCompletionStage();
   }
 
   private Set<Link> shapeNow(Map<Link, LinkState> wanted) {
@@ -98,7 +98,7 @@ final class FilteredLinks implements ClusterLinks {
    * Resets the connections on both ends of the {@code healed} links, and no others. Failures are
    * ignored: a node whose agent does not respond because it is disconnected has nothing to reset.
    */
-  private CompletionStage<Long> cleanse(Set<Link> healed) {
+  private CompletionStage<Long> resetConnections(Set<Link> healed) {
     Set<Link> ends = new LinkedHashSet<>(healed);
     healed.forEach(link -> ends.add(link.reverse()));
     CompletableFuture<?>[] cleansed =
@@ -106,7 +106,7 @@ final class FilteredLinks implements ClusterLinks {
             .map(end ->
                 BlockingProbe.ask(
                         () -> {
-                          pod(end.from()).cleanse(pod(end.to()), CLEANSE_WITHIN);
+                          pod(end.from()).resetConnections(pod(end.to()), RESET_TIMEOUT);
                           return end;
                         })
                     .handle((unused, unused2) -> "")

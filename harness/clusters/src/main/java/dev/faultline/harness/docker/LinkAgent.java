@@ -33,13 +33,13 @@ record LinkAgent(InetSocketAddress address) {
    * @throws IOException if the result cannot be determined
    */
   long probe(InetSocketAddress target, Duration timeout) throws IOException {
-    long begunNanos = System.nanoTime();
-    String answer = askToConnect(target, timeout);
+    long startedNanos = System.nanoTime();
+    String answer = requestConnect(target, timeout);
     if (answer.startsWith(DONE)) {
       return Long.parseLong(answer.substring(DONE.length()).strip());
     }
     return switch (answer) {
-      case "no refused" -> System.nanoTime() - begunNanos;
+      case "no refused" -> System.nanoTime() - startedNanos;
       case "no timeout" ->
           throw new SocketTimeoutException(
               NodeAddresses.text(target) + " is unreachable (link agent: " + answer + ")");
@@ -50,25 +50,26 @@ record LinkAgent(InetSocketAddress address) {
   }
 
   boolean connects(InetSocketAddress target, Duration timeout) throws IOException {
-    return askToConnect(target, timeout).startsWith(DONE);
+    return requestConnect(target, timeout).startsWith(DONE);
   }
 
-  private String askToConnect(InetSocketAddress target, Duration timeout) throws IOException {
+  private String requestConnect(InetSocketAddress target, Duration timeout) throws IOException {
     String host = target.getAddress().getHostAddress();
-    return ask(
+    return request(
         "probe " + host + " " + target.getPort() + " " + timeout.toMillis(), timeout.plus(BEYOND));
   }
 
-  void cleanse(int port, Duration timeout) throws IOException {
-    cleanse("cleanse " + port, timeout);
+  void resetConnections(int port, Duration timeout) throws IOException {
+    resetConnections("cleanse " + port, timeout);
   }
 
-  void cleanse(InetSocketAddress peer, Duration timeout) throws IOException {
-    cleanse("cleanse " + peer.getPort() + " " + peer.getAddress().getHostAddress(), timeout);
+  void resetConnections(InetSocketAddress peer, Duration timeout) throws IOException {
+    resetConnections(
+        "cleanse " + peer.getPort() + " " + peer.getAddress().getHostAddress(), timeout);
   }
 
-  private void cleanse(String question, Duration timeout) throws IOException {
-    String answer = ask(question, timeout);
+  private void resetConnections(String command, Duration timeout) throws IOException {
+    String answer = request(command, timeout);
     if (!answer.startsWith(DONE)) {
       throw new IOException("cannot reset stale connections (link agent: " + answer + ")");
     }
@@ -77,12 +78,12 @@ record LinkAgent(InetSocketAddress address) {
   /**
    * Sends one request and returns the response. {@code timeout} covers both connecting and reading.
    */
-  String ask(String question, Duration timeout) throws IOException {
+  String request(String command, Duration timeout) throws IOException {
     long deadlineNanos = System.nanoTime() + timeout.toNanos();
     try (var connection = new Socket()) {
       connection.connect(address, (int) timeout.toMillis());
       connection.setSoTimeout(millisUntil(deadlineNanos));
-      connection.getOutputStream().write((question + "\n").getBytes(StandardCharsets.US_ASCII));
+      connection.getOutputStream().write((command + "\n").getBytes(StandardCharsets.US_ASCII));
       String answer =
           new BufferedReader(
                   new InputStreamReader(connection.getInputStream(), StandardCharsets.US_ASCII))

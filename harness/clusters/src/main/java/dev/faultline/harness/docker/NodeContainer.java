@@ -35,7 +35,7 @@ final class NodeContainer implements ClusterNode {
   /** Longer than the nemesis waits for a shutdown before it kills the node. */
   private static final int SHUTDOWN_SECONDS = 30;
 
-  private static final Duration CLEANSE_WITHIN = Duration.ofSeconds(2);
+  private static final Duration RESET_TIMEOUT = Duration.ofSeconds(2);
 
   /** One version of the node: its image, and its command for joining the given members. */
   private record Version(Service service, Function<List<String>, Launch> commands) {}
@@ -335,10 +335,10 @@ final class NodeContainer implements ClusterNode {
       return NodeCondition.RUNNING;
     }
     ContainerIncarnation current = incarnation;
-    if (current == null || current.isEndExcused()) {
+    if (current == null || current.isExitExpected()) {
       return NodeCondition.DOWN;
     }
-    if (!current.isEndBelieved()) {
+    if (!current.isExitConfirmed()) {
       throw new IOException(
           node + " has exited; still checking whether it crashed or Docker shut down");
     }
@@ -381,7 +381,7 @@ final class NodeContainer implements ClusterNode {
     pod.plugIn();
     infrastructure.unplugged.remove(node);
     try {
-      pod.cleanse(service().image().clientPort(), CLEANSE_WITHIN);
+      pod.resetConnections(service().image().clientPort(), RESET_TIMEOUT);
     } catch (IOException unused) {
       // The connections recover on their own, only later.
     }

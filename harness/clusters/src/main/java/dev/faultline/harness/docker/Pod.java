@@ -52,9 +52,9 @@ record Pod(
   /** A port on which nothing listens, so that connections are refused. */
   private static final int REFUSING_PORT = 1;
 
-  private static final Duration AGENT_UP_WITHIN = Duration.ofSeconds(20);
-  private static final Duration AGENT_ANSWERS_WITHIN = Duration.ofSeconds(2);
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final Duration AGENT_START_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration AGENT_REQUEST_TIMEOUT = Duration.ofSeconds(2);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final int PORT_TRIES = 5;
 
   /**
@@ -170,10 +170,10 @@ record Pod(
   }
 
   private void awaitAgent(String name) throws IOException {
-    long giveUp = System.nanoTime() + AGENT_UP_WITHIN.toNanos();
+    long giveUp = System.nanoTime() + AGENT_START_TIMEOUT.toNanos();
     while (true) {
       try {
-        var unused = agent().ask("ping", AGENT_ANSWERS_WITHIN);
+        var unused = agent().request("ping", AGENT_REQUEST_TIMEOUT);
         return;
       } catch (IOException e) {
         if (System.nanoTime() - giveUp > 0) {
@@ -187,7 +187,7 @@ record Pod(
                           : ", a published port. Check that the container engine runs on this machine"),
               e);
         }
-        LockSupport.parkNanos(LOOK_AGAIN_NANOS);
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
     }
   }
@@ -209,11 +209,11 @@ record Pod(
    * Resets the node's stalled connections to {@code peer}. If the peer port is unknown, it resets
    * all connections to that address except the agent's.
    */
-  void cleanse(Pod peer, Duration within) throws IOException {
+  void resetConnections(Pod peer, Duration within) throws IOException {
     if (peerPort == 0) {
       resetAll("dst " + peer.address);
     } else {
-      agent().cleanse(peer.seenFromInside(peerPort), within);
+      agent().resetConnections(peer.seenFromInside(peerPort), within);
     }
   }
 
@@ -221,12 +221,12 @@ record Pod(
    * Resets the node's connections to peers and clients. If the peer port is unknown, it resets all
    * non-loopback connections except the agent's.
    */
-  void cleanse(int clientPort, Duration within) throws IOException {
+  void resetConnections(int clientPort, Duration within) throws IOException {
     if (peerPort == 0) {
       resetAll("not dst 127.0.0.0/8");
     } else {
-      agent().cleanse(peerPort, within);
-      agent().cleanse(clientPort, within);
+      agent().resetConnections(peerPort, within);
+      agent().resetConnections(clientPort, within);
     }
   }
 

@@ -33,7 +33,7 @@ public final class ServiceImages implements ComposeFile.Images {
   private static final String SELF = Long.toString(ProcessHandle.current().pid());
 
   private final Map<String, Boolean> haveCommands = new LinkedHashMap<>();
-  private boolean isAsked;
+  private boolean hasTriedToConnect;
   private Optional<DockerClient> client = Optional.empty();
 
   /**
@@ -41,8 +41,8 @@ public final class ServiceImages implements ComposeFile.Images {
    * explicitly.
    */
   private Optional<DockerClient> client() {
-    if (!isAsked) {
-      isAsked = true;
+    if (!hasTriedToConnect) {
+      hasTriedToConnect = true;
       try {
         client = Optional.of(Engine.connect().client());
         removeOthers(client.get());

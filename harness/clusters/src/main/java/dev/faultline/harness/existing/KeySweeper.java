@@ -48,7 +48,7 @@ public final class KeySweeper implements Sweeper {
   public interface Systems {
 
     /** Applies {@code action} to the system. Its classes are available until the action returns. */
-    <T> T ask(SystemSource source, Function<SystemUnderTest, T> action);
+    <T> T withSystem(SystemSource source, Function<SystemUnderTest, T> action);
   }
 
   public KeySweeper(Systems systems) {
@@ -67,15 +67,15 @@ public final class KeySweeper implements Sweeper {
   static void note(
       RunLedger ledger, String prefix, List<InetSocketAddress> endpoints, SystemSource source)
       throws IOException {
-    List<String> words = new ArrayList<>();
-    words.add(prefix);
-    words.add(String.join(",", endpoints.stream().map(NodeAddresses::text).toList()));
+    List<String> fields = new ArrayList<>();
+    fields.add(prefix);
+    fields.add(String.join(",", endpoints.stream().map(NodeAddresses::text).toList()));
     // Paths may contain blanks, which separate the words of a ledger.
-    words.add(URLEncoder.encode(source.system(), StandardCharsets.UTF_8));
+    fields.add(URLEncoder.encode(source.system(), StandardCharsets.UTF_8));
     for (Path plugin : source.plugins()) {
-      words.add(URLEncoder.encode(plugin.toString(), StandardCharsets.UTF_8));
+      fields.add(URLEncoder.encode(plugin.toString(), StandardCharsets.UTF_8));
     }
-    ledger.note(KIND, words.toArray(String[]::new));
+    ledger.note(KIND, fields.toArray(String[]::new));
   }
 
   @Override
@@ -84,29 +84,29 @@ public final class KeySweeper implements Sweeper {
   }
 
   @Override
-  public List<String> sweep(List<String> words) throws IOException {
-    if (words.size() < 2 || !RUN_PREFIX.matcher(words.getFirst()).matches()) {
+  public List<String> sweep(List<String> fields) throws IOException {
+    if (fields.size() < 2 || !RUN_PREFIX.matcher(fields.getFirst()).matches()) {
       return List.of(); // The line is incomplete, so the run had not written anything yet.
     }
     Map<String, InetSocketAddress> endpoints = new LinkedHashMap<>();
-    for (String endpoint : words.get(1).split(",", -1)) {
+    for (String endpoint : fields.get(1).split(",", -1)) {
       HostAndPort parts = HostAndPort.fromString(endpoint);
       endpoints.put(
           endpoint,
           new InetSocketAddress(InetAddresses.forString(parts.getHost()), parts.getPort()));
     }
-    String prefix = words.getFirst();
+    String prefix = fields.getFirst();
     List<String> decoded =
-        words.stream()
+        fields.stream()
             .skip(2)
-            .map(word -> URLDecoder.decode(word, StandardCharsets.UTF_8))
+            .map(field -> URLDecoder.decode(field, StandardCharsets.UTF_8))
             .toList();
     SystemSource source =
         new SystemSource(
             decoded.isEmpty() ? DEFAULT_SYSTEM : decoded.getFirst(),
             decoded.stream().skip(1).map(Path::of).toList());
     try {
-      systems.ask(
+      systems.withSystem(
           source,
           known -> {
             try {

@@ -117,7 +117,7 @@ public final class OrphanSweeper {
   }
 
   private static boolean isLivingOwner(List<String> line) {
-    return line.getFirst().equals(OWNER) && ProcessTable.lives(line.subList(1, line.size()));
+    return line.getFirst().equals(OWNER) && ProcessTable.isAlive(line.subList(1, line.size()));
   }
 
   /** Removes one kind of resource that a dead harness left behind. */
@@ -129,13 +129,13 @@ public final class OrphanSweeper {
     /**
      * Removes the resource named by one line of a dead harness's ledger, if it still exists.
      *
-     * @param words the words of the line after the kind; the last may be truncated or missing
+     * @param fields the words of the line after the kind; the last may be truncated or missing
      * @return descriptions of the removed resources; empty if there were none
      * @throws SweepPostponedException if the resource cannot be removed now but does not interfere
      *     with other runs; the ledger is kept
      * @throws IOException if the resource still exists and cannot be removed; the ledger is kept
      */
-    List<String> sweep(List<String> words) throws IOException;
+    List<String> sweep(List<String> fields) throws IOException;
   }
 
   /**

@@ -40,16 +40,16 @@ public final class ProcessTable {
   private ProcessTable() {}
 
   /**
-   * Returns whether the process identified by the first two {@code words}, its pid and start time,
+   * Returns whether the process identified by the first two {@code fields}, its pid and start time,
    * is still running. A process that only reuses the pid does not match.
    */
-  public static boolean lives(List<String> words) {
-    if (words.size() < 2) {
+  public static boolean isAlive(List<String> fields) {
+    if (fields.size() < 2) {
       return false;
     }
     try {
-      long pid = Long.parseLong(words.get(0));
-      String start = words.get(1);
+      long pid = Long.parseLong(fields.get(0));
+      String start = fields.get(1);
       if (start.contains(SINCE_BOOT)) {
         return start(pid).equals(Optional.of(start));
       }

@@ -37,7 +37,7 @@ public final class RunLedger implements AutoCloseable {
   private final Path file;
   private final String id;
   private final FileOutputStream out;
-  private volatile boolean kept;
+  private volatile boolean isRetained;
 
   private RunLedger(Path file, String id, FileOutputStream out) {
     this.out = out;
@@ -104,8 +104,8 @@ public final class RunLedger implements AutoCloseable {
    * Call this before creating the resource if its name is known in advance, and otherwise
    * immediately afterwards.
    */
-  public synchronized void note(String kind, String... words) throws IOException {
-    append(kind + " " + String.join(" ", words));
+  public synchronized void note(String kind, String... fields) throws IOException {
+    append(kind + " " + String.join(" ", fields));
   }
 
   /** Appends a free-form line for people who investigate what a killed harness was doing. */
@@ -127,8 +127,8 @@ public final class RunLedger implements AutoCloseable {
   }
 
   /** Restores the line breaks in a word that was read from a ledger. */
-  public static String unescape(String word) {
-    return word.replace("\\012", "\n").replace("\\015", "\r");
+  public static String unescape(String field) {
+    return field.replace("\\012", "\n").replace("\\015", "\r");
   }
 
   /**
@@ -136,14 +136,14 @@ public final class RunLedger implements AutoCloseable {
    * cleanup.
    */
   public void keep() {
-    kept = true;
+    isRetained = true;
   }
 
   /** Closes the ledger and deletes its file, unless {@code keep} was called. */
   @Override
   public void close() throws IOException {
     try (out) {
-      if (!kept) {
+      if (!isRetained) {
         Files.deleteIfExists(file);
       }
     } finally {

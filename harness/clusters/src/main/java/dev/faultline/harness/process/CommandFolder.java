@@ -98,9 +98,9 @@ public final class CommandFolder implements CommandRunner, AutoCloseable {
         ProcessSweeper.note(ledger, marker, "test commands");
         isMarkerInLedger = true;
       }
-      List<String> words = List.of(template.resolve(command.file()).toString());
+      List<String> argv = List.of(template.resolve(command.file()).toString());
       ProcessBuilder builder =
-          new ProcessBuilder(marker.mark(ParentDeath.isKilled(words)))
+          new ProcessBuilder(marker.mark(ParentDeath.isKilled(argv)))
               .directory(template.toFile())
               .redirectErrorStream(true)
               .redirectOutput(execution.log().toFile());

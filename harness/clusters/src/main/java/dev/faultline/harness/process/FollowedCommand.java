@@ -19,10 +19,10 @@ public record FollowedCommand(Process process) implements AutoCloseable {
    */
   public static FollowedCommand start(String command, Path output, RunLedger ledger)
       throws IOException {
-    List<String> words = new ArrayList<>(LocalCommand.SHELL);
-    words.add(command);
+    List<String> argv = new ArrayList<>(LocalCommand.SHELL);
+    argv.add(command);
     Process process =
-        new ProcessBuilder(ParentDeath.isKilled(words))
+        new ProcessBuilder(ParentDeath.isKilled(argv))
             .redirectErrorStream(true)
             .redirectOutput(output.toFile())
             .start();

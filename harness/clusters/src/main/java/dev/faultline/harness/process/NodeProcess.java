@@ -68,7 +68,7 @@ final class NodeProcess implements ClusterNode {
   private final Starts starts;
   private final Path log;
   private final RunLedger ledger;
-  private final IntConsumer onUnaskedExit;
+  private final IntConsumer onUnexpectedExit;
   private final NodeDisk disk;
   private final ProcessMarker marker = ProcessMarker.random();
   private volatile AllowedExit allowed = AllowedExit.NONE;
@@ -79,7 +79,7 @@ final class NodeProcess implements ClusterNode {
    *
    * @param starts prepares the starts after a replacement or an upgrade
    * @param disk holds the node's data
-   * @param onUnaskedExit called with the exit code, on any thread, when the process exits
+   * @param onUnexpectedExit called with the exit code, on any thread, when the process exits
    *     unexpectedly, without {@link #kill}
    */
   NodeProcess(
@@ -90,7 +90,7 @@ final class NodeProcess implements ClusterNode {
       NodeDisk disk,
       Path log,
       RunLedger ledger,
-      IntConsumer onUnaskedExit) {
+      IntConsumer onUnexpectedExit) {
     this.name = name;
     this.clientPort = clientPort;
     this.start = start;
@@ -98,7 +98,7 @@ final class NodeProcess implements ClusterNode {
     this.disk = disk;
     this.log = log;
     this.ledger = ledger;
-    this.onUnaskedExit = onUnaskedExit;
+    this.onUnexpectedExit = onUnexpectedExit;
   }
 
   /**
@@ -108,19 +108,19 @@ final class NodeProcess implements ClusterNode {
   private final class Life {
 
     private final NodeProgram program;
-    private final BooleanSupplier diskIsToBlame;
-    private volatile boolean endAskedFor;
+    private final BooleanSupplier diskCausedExit;
+    private volatile boolean exitRequested;
     private volatile AllowedExit excused = allowed;
 
     /**
      * The processes that were sent SIGTERM. They are remembered because children cannot be found
      * through a parent that has exited.
      */
-    private List<ProcessHandle> askedToEnd = List.of();
+    private List<ProcessHandle> terminating = List.of();
 
-    Life(NodeProgram program, BooleanSupplier diskIsToBlame) {
+    Life(NodeProgram program, BooleanSupplier diskCausedExit) {
       this.program = program;
-      this.diskIsToBlame = diskIsToBlame;
+      this.diskCausedExit = diskCausedExit;
     }
 
     void watch() {
@@ -130,8 +130,8 @@ final class NodeProcess implements ClusterNode {
     private void reportExit() {
       try {
         int exitCode = program.awaitExit();
-        if (!endAskedFor && !excused.includes(exitCode) && !diskIsToBlame.getAsBoolean()) {
-          onUnaskedExit.accept(exitCode);
+        if (!exitRequested && !excused.includes(exitCode) && !diskCausedExit.getAsBoolean()) {
+          onUnexpectedExit.accept(exitCode);
         }
       } catch (InterruptedException unused) {
         Thread.currentThread().interrupt();
@@ -142,17 +142,17 @@ final class NodeProcess implements ClusterNode {
      * Returns whether an exit was requested, is expected, or is explained by an injected disk
      * error.
      */
-    boolean isEndExcused() {
-      return endAskedFor || excused != AllowedExit.NONE || diskIsToBlame.getAsBoolean();
+    boolean isExitExpected() {
+      return exitRequested || excused != AllowedExit.NONE || diskCausedExit.getAsBoolean();
     }
 
     /**
      * Marks the coming exit as requested. If the process has already exited, its exit remains
      * unexpected.
      */
-    void askForEnd() {
+    void requestExit() {
       if (program.isRunning()) {
-        endAskedFor = true;
+        exitRequested = true;
       }
     }
   }
@@ -166,7 +166,7 @@ final class NodeProcess implements ClusterNode {
     if (isRunning()) {
       return;
     }
-    BooleanSupplier diskIsToBlame = disk.nodeBegins();
+    BooleanSupplier diskCausedExit = disk.nodeBegins();
     Launch launch = start.launch();
     Files.createDirectories(log.getParent());
     new ProgramOutput(log.toAbsolutePath().resolveSibling("")).rotate();
@@ -179,7 +179,7 @@ final class NodeProcess implements ClusterNode {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().putAll(launch.environment());
     Process started = builder.start();
-    Life next = new Life(new NodeProgram(started, marker, clientPort), diskIsToBlame);
+    Life next = new Life(new NodeProgram(started, marker, clientPort), diskCausedExit);
     life = next;
     try {
       ProcessSweeper.note(ledger, started.toHandle(), name);
@@ -197,9 +197,9 @@ final class NodeProcess implements ClusterNode {
     if (current == null) {
       return;
     }
-    current.askForEnd();
+    current.requestExit();
     Set<ProcessHandle> hit = current.program.tree().kill();
-    current.askedToEnd.forEach(ProcessHandle::destroyForcibly);
+    current.terminating.forEach(ProcessHandle::destroyForcibly);
     if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), GONE_WITHIN_SECONDS)) {
       throw new IOException(
           name
@@ -208,7 +208,7 @@ final class NodeProcess implements ClusterNode {
               + ") is still running after SIGKILL");
     }
     if (!ProcessTree.haveEnded(hit, GONE_WITHIN_SECONDS)
-        || !ProcessTree.haveEnded(current.askedToEnd, GONE_WITHIN_SECONDS)) {
+        || !ProcessTree.haveEnded(current.terminating, GONE_WITHIN_SECONDS)) {
       throw new IOException("a child process of " + name + " is still running after SIGKILL");
     }
     marker.killAll(GONE_WITHIN_SECONDS); // Daemons outlive a root that has already exited.
@@ -263,8 +263,8 @@ final class NodeProcess implements ClusterNode {
   public void terminate() throws IOException {
     Life current = life;
     if (current != null) {
-      current.askForEnd();
-      current.askedToEnd = current.program.tree().terminate();
+      current.requestExit();
+      current.terminating = current.program.tree().terminate();
     }
   }
 
@@ -303,7 +303,7 @@ final class NodeProcess implements ClusterNode {
       // It has just exited.
     }
     if (!ProcessTree.exitsWithin(current.program.launcher().onExit(), graceSeconds())
-        || !ProcessTree.haveEnded(current.askedToEnd, graceSeconds())) {
+        || !ProcessTree.haveEnded(current.terminating, graceSeconds())) {
       kill();
     }
   }
@@ -348,7 +348,7 @@ final class NodeProcess implements ClusterNode {
       return NodeCondition.DOWN;
     }
     if (!current.program.isRunning()) {
-      return current.isEndExcused() ? NodeCondition.DOWN : NodeCondition.EXITED;
+      return current.isExitExpected() ? NodeCondition.DOWN : NodeCondition.EXITED;
     }
     return current.program.tree().isStopped() ? NodeCondition.PAUSED : NodeCondition.RUNNING;
   }

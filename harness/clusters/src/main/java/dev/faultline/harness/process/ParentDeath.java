@@ -25,7 +25,7 @@ public final class ParentDeath {
   /**
    * Environment variable that tells the bundled server that its parent-death signal is already set.
    */
-  private static final String ASKED = "FAULTLINE_PARENT_DEATH_SIGNAL";
+  private static final String SIGNAL_VARIABLE = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
   private ParentDeath() {}
 
@@ -34,13 +34,13 @@ public final class ParentDeath {
    * if that is not supported.
    */
   static Launch endsWithParent(Launch launch) {
-    List<String> words = signalled("KILL", launch.words());
-    if (words.equals(launch.words())) {
+    List<String> argv = signalled("KILL", launch.words());
+    if (argv.equals(launch.words())) {
       return launch;
     }
     Map<String, String> environment = new HashMap<>(launch.environment());
-    environment.put(ASKED, "KILL");
-    return new Launch(words, environment);
+    environment.put(SIGNAL_VARIABLE, "KILL");
+    return new Launch(argv, environment);
   }
 
   /**
@@ -64,9 +64,9 @@ public final class ParentDeath {
     if (setpriv.isEmpty()) {
       return command;
     }
-    List<String> words =
+    List<String> argv =
         new ArrayList<>(List.of(setpriv.get().toString(), "--pdeathsig", signal, "--"));
-    words.addAll(command);
-    return words;
+    argv.addAll(command);
+    return argv;
   }
 }

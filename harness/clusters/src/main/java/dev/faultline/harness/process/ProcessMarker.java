@@ -37,10 +37,10 @@ record ProcessMarker(long value) {
     return new ProcessMarker(new SecureRandom().nextLong(MIN_VALUE, Long.MAX_VALUE));
   }
 
-  /** Reads the {@link #value} from a ledger; empty if {@code word} is not a whole marker. */
-  static Optional<ProcessMarker> parse(String word) {
+  /** Reads the {@link #value} from a ledger; empty if {@code field} is not a whole marker. */
+  static Optional<ProcessMarker> parse(String field) {
     try {
-      return Optional.of(new ProcessMarker(Long.parseLong(word)))
+      return Optional.of(new ProcessMarker(Long.parseLong(field)))
           .filter(marker -> marker.value >= MIN_VALUE);
     } catch (NumberFormatException unused) {
       return Optional.empty();
@@ -57,10 +57,10 @@ record ProcessMarker(long value) {
     if (prlimit.isEmpty() || !maySet || new Program(command.getFirst(), "").onPath().isEmpty()) {
       return command;
     }
-    List<String> words =
+    List<String> argv =
         new ArrayList<>(List.of(prlimit.get().toString(), "--locks=" + value + ":", "--"));
-    words.addAll(command);
-    return words;
+    argv.addAll(command);
+    return argv;
   }
 
   /** Returns the running processes that carry the marker. */

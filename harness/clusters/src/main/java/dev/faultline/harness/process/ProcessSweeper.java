@@ -36,15 +36,15 @@ public final class ProcessSweeper implements Sweeper {
   }
 
   @Override
-  public List<String> sweep(List<String> words) throws IOException {
-    if (words.size() > 1 && words.getFirst().equals(MARKED)) {
-      return sweepMarked(words.get(1), String.join(" ", words.subList(2, words.size())));
+  public List<String> sweep(List<String> fields) throws IOException {
+    if (fields.size() > 1 && fields.getFirst().equals(MARKED)) {
+      return sweepMarked(fields.get(1), String.join(" ", fields.subList(2, fields.size())));
     }
-    if (!ProcessTable.lives(words)) {
+    if (!ProcessTable.isAlive(fields)) {
       return List.of();
     }
-    long pid = Long.parseLong(words.get(0));
-    String name = words.size() > 2 ? words.get(2) : "";
+    long pid = Long.parseLong(fields.get(0));
+    String name = fields.size() > 2 ? fields.get(2) : "";
     Set<ProcessHandle> killed =
         ProcessHandle.of(pid).map(process -> new ProcessTree(process).kill()).orElse(Set.of());
     if (!ProcessTree.haveEnded(killed, GONE_WITHIN_SECONDS)) {
@@ -55,8 +55,8 @@ public final class ProcessSweeper implements Sweeper {
     return List.of(name + " (process " + pid + ")");
   }
 
-  private static List<String> sweepMarked(String word, String name) throws IOException {
-    Optional<ProcessMarker> marker = ProcessMarker.parse(word);
+  private static List<String> sweepMarked(String field, String name) throws IOException {
+    Optional<ProcessMarker> marker = ProcessMarker.parse(field);
     if (marker.isEmpty()) {
       return List.of();
     }

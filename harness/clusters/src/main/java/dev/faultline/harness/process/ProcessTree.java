@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProcessTree {
 
   private static final long STOPPED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long LOOK_EVERY_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   private final ProcessHandle root;
   private final @Nullable ProcessMarker marker;
@@ -49,7 +49,7 @@ public final class ProcessTree {
         if (System.nanoTime() - giveUp > 0) {
           throw new IOException("process " + process.pid() + " did not stop after SIGSTOP");
         }
-        LockSupport.parkNanos(LOOK_EVERY_NANOS);
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
     }
   }
@@ -179,7 +179,7 @@ public final class ProcessTree {
         if (System.nanoTime() - giveUp > 0) {
           return false;
         }
-        LockSupport.parkNanos(LOOK_EVERY_NANOS);
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
     }
     return true;
@@ -202,7 +202,7 @@ public final class ProcessTree {
         if (System.nanoTime() - giveUp > 0) {
           throw new IOException("a stopped process did not resume after SIGCONT");
         }
-        LockSupport.parkNanos(LOOK_EVERY_NANOS);
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
     } finally {
       child.destroyForcibly();

@@ -92,29 +92,33 @@ final class LinkDriver {
     LinkState from = applied == null ? clear() : applied;
     applied = null;
     if (to.cut() != from.cut()) {
-      replace("cut", to.cut(), (toxics, id, way) -> toxics.timeout(id, way, 0));
+      replace(
+          "cut", to.cut(), (toxics, id, toxicDirection) -> toxics.timeout(id, toxicDirection, 0));
     }
     if (!to.latency().equals(from.latency()) || !to.jitter().equals(from.jitter())) {
       replace(
           "slow",
           to.latency().isPositive() || to.jitter().isPositive(),
-          (toxics, id, way) ->
-              toxics.latency(id, way, to.latency().toMillis()).setJitter(to.jitter().toMillis()));
+          (toxics, id, toxicDirection) ->
+              toxics
+                  .latency(id, toxicDirection, to.latency().toMillis())
+                  .setJitter(to.jitter().toMillis()));
     }
     if (to.bytesPerSecond() != from.bytesPerSecond()) {
       replace(
           "bandwidth",
           to.bytesPerSecond() > 0,
-          (toxics, id, way) -> toxics.bandwidth(id, way, Math.max(1, to.bytesPerSecond() / 1000)));
+          (toxics, id, toxicDirection) ->
+              toxics.bandwidth(id, toxicDirection, Math.max(1, to.bytesPerSecond() / 1000)));
     }
     if (to.pieceBytes() != from.pieceBytes() || !to.pieceDelay().equals(from.pieceDelay())) {
       long delayMicros = TimeUnit.NANOSECONDS.toMicros(to.pieceDelay().toNanos());
       replace(
           "slicer",
           to.pieceBytes() > 0,
-          (toxics, id, way) ->
+          (toxics, id, toxicDirection) ->
               toxics
-                  .slicer(id, way, to.pieceBytes(), delayMicros)
+                  .slicer(id, toxicDirection, to.pieceBytes(), delayMicros)
                   .setSizeVariation(to.pieceBytes() / 2));
     }
     if (to.stallProbability() != from.stallProbability() || !to.stall().equals(from.stall())) {

@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
 final class Pipe extends ChannelInboundHandlerAdapter {
 
   /** A user event that makes pipes re-evaluate their queued data after the toxics have changed. */
-  static final Object LOOK_AGAIN = new Object();
+  static final Object TOXICS_CHANGED = new Object();
 
   /** A user event that holds back the data that arrives next. */
   record Hold(long nanos) {}

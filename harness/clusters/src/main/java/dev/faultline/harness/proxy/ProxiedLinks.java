@@ -41,7 +41,7 @@ public final class ProxiedLinks implements ClusterLinks {
    * 3.5.5 do, and exit if that fails. Nor would loopback addresses, for which Go's HTTP transport
    * bypasses the proxy.
    */
-  private static final String IMAGINED_HOSTS = "233.252.0.";
+  private static final String VIRTUAL_HOSTS = "233.252.0.";
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -175,7 +175,7 @@ public final class ProxiedLinks implements ClusterLinks {
   private Optional<InetSocketAddress> route(String from, InetSocketAddress destination) {
     if (routing == PeerRouting.SOCKS) {
       return peers().keySet().stream()
-          .filter(node -> destination.getHostString().equals(imaginedHost(node)))
+          .filter(node -> destination.getHostString().equals(virtualHost(node)))
           .findFirst()
           .map(to -> ports.getFirst().dialled(from, to));
     }
@@ -185,21 +185,21 @@ public final class ProxiedLinks implements ClusterLinks {
                 .filter(node -> node.getValue().getPort() == destination.getPort())
                 .map(node -> port.dialled(from, node.getKey())))
         .findFirst()
-        .or(() -> beside(destination));
+        .or(() -> passThrough(destination));
   }
 
   /**
    * Passes through a destination that is not a peer port. The JVM sends all connections through the
    * SOCKS5 proxy, not only those to peers.
    */
-  private static Optional<InetSocketAddress> beside(InetSocketAddress destination) {
+  private static Optional<InetSocketAddress> passThrough(InetSocketAddress destination) {
     return Optional.of(destination.getHostString())
         .filter(InetAddresses::isInetAddress) // The JVM resolves host names itself.
         .map(host -> new InetSocketAddress(InetAddresses.forString(host), destination.getPort()));
   }
 
-  private String imaginedHost(String node) {
-    return IMAGINED_HOSTS + (List.copyOf(peers().keySet()).indexOf(node) + 1);
+  private String virtualHost(String node) {
+    return VIRTUAL_HOSTS + (List.copyOf(peers().keySet()).indexOf(node) + 1);
   }
 
   @Override
@@ -211,7 +211,7 @@ public final class ProxiedLinks implements ClusterLinks {
                 peer,
                 switch (routing) {
                   case SOCKS ->
-                      InetSocketAddress.createUnresolved(imaginedHost(peer), address.getPort());
+                      InetSocketAddress.createUnresolved(virtualHost(peer), address.getPort());
                   case NAMES -> InetSocketAddress.createUnresolved(peer, address.getPort());
                   case JAVA, DIRECT -> address;
                   case ADDRESSES -> ports.getFirst().dialled(node, peer);

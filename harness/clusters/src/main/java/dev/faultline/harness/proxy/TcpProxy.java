@@ -93,7 +93,7 @@ final class TcpProxy implements AutoCloseable {
 
   private void apply() {
     state = state.next(effect("upstream"), effect("downstream"));
-    open.forEach(socket -> socket.pipeline().fireUserEventTriggered(Pipe.LOOK_AGAIN));
+    open.forEach(socket -> socket.pipeline().fireUserEventTriggered(Pipe.TOXICS_CHANGED));
   }
 
   private Toxic.Effect effect(String stream) {
@@ -138,7 +138,7 @@ final class TcpProxy implements AutoCloseable {
             }
           }
         };
-    client.pipeline().addLast(onChange).fireUserEventTriggered(Pipe.LOOK_AGAIN);
+    client.pipeline().addLast(onChange).fireUserEventTriggered(Pipe.TOXICS_CHANGED);
   }
 
   private synchronized SplittableRandom nextRandom() {

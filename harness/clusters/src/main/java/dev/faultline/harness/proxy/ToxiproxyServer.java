@@ -127,16 +127,17 @@ public final class ToxiproxyServer implements AutoCloseable {
       case "GET /proxies/*/toxics" -> proxy(parts[2]).toxics();
       case "POST /proxies/*/toxics" -> {
         List<Toxic> present = proxy(parts[2]).toxics();
-        JsonNode asked = parse(body);
-        String name = text(asked, "name");
+        JsonNode requested = parse(body);
+        String name = text(requested, "name");
         if (present.stream().anyMatch(toxic -> toxic.name().equals(name))) {
           throw new Refusal(409, "toxic already exists");
         }
-        String stream = text(asked, "stream").toLowerCase(Locale.ROOT);
+        String stream = text(requested, "stream").toLowerCase(Locale.ROOT);
         if (!stream.equals("upstream") && !stream.equals("downstream")) {
           throw new Refusal(400, "stream was invalid, can be either upstream or downstream");
         }
-        yield put(parts[2], new Toxic(name, text(asked, "type"), stream, 1, Map.of()), asked);
+        yield put(
+            parts[2], new Toxic(name, text(requested, "type"), stream, 1, Map.of()), requested);
       }
       case "GET /proxies/*/toxics/*" -> toxic(parts);
       case "POST /proxies/*/toxics/*" -> put(parts[2], toxic(parts), parse(body));
@@ -156,14 +157,14 @@ public final class ToxiproxyServer implements AutoCloseable {
     return proxy;
   }
 
-  private TcpProxy create(JsonNode asked) throws Refusal {
-    String name = text(asked, "name");
+  private TcpProxy create(JsonNode requested) throws Refusal {
+    String name = text(requested, "name");
     if (proxies.containsKey(name)) {
       throw new Refusal(409, "proxy already exists");
     }
-    String listen = text(asked, "listen");
+    String listen = text(requested, "listen");
     try {
-      TcpProxy proxy = new TcpProxy(name, listen, text(asked, "upstream"), loops, seed);
+      TcpProxy proxy = new TcpProxy(name, listen, text(requested, "upstream"), loops, seed);
       proxies.put(name, proxy);
       return proxy;
     } catch (IOException e) {
@@ -181,16 +182,16 @@ public final class ToxiproxyServer implements AutoCloseable {
   /**
    * Stores a toxic with the attributes that the request specifies; the others keep their values.
    */
-  private Toxic put(String proxy, Toxic toxic, JsonNode asked) throws Refusal {
+  private Toxic put(String proxy, Toxic toxic, JsonNode requested) throws Refusal {
     List<String> names =
         Toxic.attributes(toxic.type()).orElseThrow(() -> new Refusal(400, "invalid toxic type"));
     Map<String, Long> attributes = new LinkedHashMap<>();
     for (String name : names) {
       long old = toxic.attributes().getOrDefault(name, 0L);
-      attributes.put(name, asked.path("attributes").path(name).asLong(old));
+      attributes.put(name, requested.path("attributes").path(name).asLong(old));
     }
     boolean late = attributes.getOrDefault("timeout", 0L) != 0;
-    if (late || asked.path("toxicity").asDouble(1) != 1) {
+    if (late || requested.path("toxicity").asDouble(1) != 1) {
       throw new Refusal(400, "only a timeout of 0 and a toxicity of 1 are supported");
     }
     Toxic changed = new Toxic(toxic.name(), toxic.type(), toxic.stream(), 1, attributes);
@@ -206,8 +207,8 @@ public final class ToxiproxyServer implements AutoCloseable {
     }
   }
 
-  private static String text(JsonNode asked, String member) throws Refusal {
-    String text = asked.path(member).asString("");
+  private static String text(JsonNode requested, String member) throws Refusal {
+    String text = requested.path(member).asString("");
     if (text.isEmpty()) {
       throw new Refusal(400, "missing required field: " + member);
     }

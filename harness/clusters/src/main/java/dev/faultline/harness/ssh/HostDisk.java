@@ -39,7 +39,7 @@ final class HostDisk {
 
   /** Registers a start of the node. The result tells whether a disk fault caused its exit. */
   synchronized BooleanSupplier onNodeStart() throws IOException {
-    String life = ask(Request.BEGINS, "");
+    String life = callAgent(Request.BEGINS, "");
     Process agentAtStart = agent;
     return () -> causedExit(agentAtStart, life);
   }
@@ -50,7 +50,7 @@ final class HostDisk {
    */
   private synchronized boolean causedExit(Process agentAtStart, String life) {
     try {
-      return Boolean.parseBoolean(ask(agentAtStart, Request.IS_TO_BLAME, life));
+      return Boolean.parseBoolean(callAgent(agentAtStart, Request.IS_TO_BLAME, life));
     } catch (IOException unused) {
       return true;
     }
@@ -58,38 +58,38 @@ final class HostDisk {
 
   /** Reports that the node is down, so that unsynced writes can be discarded. */
   synchronized void onNodeExit() throws IOException {
-    ask(Request.IS_GONE, "");
+    callAgent(Request.IS_GONE, "");
   }
 
   /** Deletes the node's files so that no power loss brings them back. The node must be down. */
   synchronized void erase() throws IOException {
-    ask(Request.ERASE, "");
+    callAgent(Request.ERASE, "");
   }
 
-  synchronized void become(DiskState next) throws IOException {
+  synchronized void setState(DiskState next) throws IOException {
     state = next;
-    ask(Request.BECOME, DiskAgent.words(next));
+    callAgent(Request.BECOME, DiskAgent.encode(next));
   }
 
   synchronized DiskState tryOut() throws IOException {
-    return DiskAgent.state(ask(Request.TRY_OUT, ""));
+    return DiskAgent.state(callAgent(Request.TRY_OUT, ""));
   }
 
   /**
    * Sends a request to the agent. If the agent has exited, as after a reboot of the host, this
    * first remounts the disk in its previous state.
    */
-  private String ask(Request request, String argument) throws IOException {
+  private String callAgent(Request request, String argument) throws IOException {
     if (!agent.isAlive()) {
       host.awaitConnection();
-      host.ask("unmount_disk");
+      host.call("unmount_disk");
       agent = begin();
-      ask(agent, Request.BECOME, DiskAgent.words(state));
+      callAgent(agent, Request.BECOME, DiskAgent.encode(state));
     }
-    return ask(agent, request, argument);
+    return callAgent(agent, request, argument);
   }
 
-  private String ask(Process of, Request request, String argument) throws IOException {
+  private String callAgent(Process of, Request request, String argument) throws IOException {
     of.getOutputStream().write((request + " " + argument + "\n").getBytes(StandardCharsets.UTF_8));
     of.getOutputStream().flush();
     return answerOf(of);

@@ -144,23 +144,23 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
 
   private Launch launch(NodeAddresses node) throws EnvironmentException {
     Launch local = layout.system().process(node, layout.options());
-    List<String> words = new ArrayList<>(local.words());
-    words.removeIf(word -> word.startsWith(AOT_OPTION));
-    File program = new File(words.getFirst());
-    if (words.getFirst().contains("/") && program.isFile() && !words.getFirst().equals(JAVA)) {
-      words.set(0, program.getAbsolutePath());
-      files.allowCode(words.getFirst());
+    List<String> argv = new ArrayList<>(local.words());
+    argv.removeIf(argument -> argument.startsWith(AOT_OPTION));
+    File program = new File(argv.getFirst());
+    if (argv.getFirst().contains("/") && program.isFile() && !argv.getFirst().equals(JAVA)) {
+      argv.set(0, program.getAbsolutePath());
+      files.allowCode(argv.getFirst());
     }
-    for (int i = 1; i < words.size(); i++) {
-      if (JAR_OPTIONS.contains(words.get(i - 1))) {
+    for (int i = 1; i < argv.size(); i++) {
+      if (JAR_OPTIONS.contains(argv.get(i - 1))) {
         CLASS_PATH
-            .splitToStream(words.get(i))
+            .splitToStream(argv.get(i))
             .filter(entry -> entry.endsWith(".jar") || entry.endsWith("/*"))
             .forEach(entry -> files.allowCode(entry.replaceFirst("/\\*$", "")));
       }
     }
-    words.replaceAll(word -> word.equals(JAVA) ? JAVA : files.rewrite(word));
-    return new Launch(words, rewritten(local.environment()));
+    argv.replaceAll(argument -> argument.equals(JAVA) ? JAVA : files.rewrite(argument));
+    return new Launch(argv, rewritten(local.environment()));
   }
 
   private Map<String, String> initialFiles(NodeAddresses node) {
@@ -176,7 +176,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   /** Checks that {@code host} has what {@code node} needs, and returns its first-start setup. */
   HostNode.Setup setup(SshHost host, NodeAddresses node) throws IOException, EnvironmentException {
     String missing =
-        host.ask(
+        host.call(
             Stream.concat(Stream.of("missing_files"), files.required().stream())
                 .toArray(String[]::new));
     if (!missing.isEmpty()) {
@@ -192,10 +192,10 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
       uploadInitialFiles(host, node.joining(members));
       try {
         Launch launch = launch(node.joining(members));
-        List<String> words = new ArrayList<>(launch.words());
-        words.replaceAll(word -> word.equals(JAVA) ? java : word);
-        words.set(0, program);
-        return new Launch(words, launch.environment());
+        List<String> argv = new ArrayList<>(launch.words());
+        argv.replaceAll(argument -> argument.equals(JAVA) ? java : argument);
+        argv.set(0, program);
+        return new Launch(argv, launch.environment());
       } catch (EnvironmentException e) {
         throw new IOException(e.getMessage(), e);
       }
@@ -220,7 +220,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
   private String locate(SshHost host, String program) throws IOException, EnvironmentException {
     if (program.equals(JAVA)) {
       String release = Integer.toString(Runtime.version().feature());
-      String java = host.ask("find_java", release, JAVA);
+      String java = host.call("find_java", release, JAVA);
       if (java.isEmpty()) {
         throw new EnvironmentException(
             "Java %s or later is not installed on %s".formatted(release, host.name()),
@@ -228,7 +228,7 @@ record HostLaunches(ClusterLayout layout, UploadedFiles files, Path directory) {
       }
       return java;
     }
-    String found = host.ask("find_program", program);
+    String found = host.call("find_program", program);
     if (found.isEmpty()) {
       throw new EnvironmentException(
           "the program %s was not found on %s".formatted(program, host.name()),

@@ -202,8 +202,8 @@ final class HostLinks implements ClusterLinks {
   /** Returns the longest round trip that the injected delays can cause. */
   private synchronized Duration latency(Link link) {
     Duration sum = Duration.ZERO;
-    for (Link way : List.of(link, link.reverse())) {
-      LinkState state = shaped.getOrDefault(way, LinkState.HEALTHY);
+    for (Link direction : List.of(link, link.reverse())) {
+      LinkState state = shaped.getOrDefault(direction, LinkState.HEALTHY);
       sum = sum.plus(state.latency()).plus(state.jitter());
     }
     return sum;

@@ -68,10 +68,10 @@ final class HostNode implements ClusterNode {
     /** Whether its exit was requested or has already been reported. */
     private boolean isSettled;
 
-    private final BooleanSupplier diskIsToBlame;
+    private final BooleanSupplier diskCausedExit;
 
-    Life(BooleanSupplier diskIsToBlame) {
-      this.diskIsToBlame = diskIsToBlame;
+    Life(BooleanSupplier diskCausedExit) {
+      this.diskCausedExit = diskCausedExit;
     }
 
     synchronized boolean settle() {
@@ -120,22 +120,22 @@ final class HostNode implements ClusterNode {
 
   @Override
   public void start() throws IOException {
-    List<String> words = new ArrayList<>(List.of("start_node", "env", "--"));
+    List<String> argv = new ArrayList<>(List.of("start_node", "env", "--"));
     launch
         .with(ProgramOutput.ofNode(host.directory()))
         .environment()
-        .forEach((key, value) -> words.add(key + "=" + value));
+        .forEach((key, value) -> argv.add(key + "=" + value));
     if (launch.words().getFirst().contains("=")) {
       // env would take the program for a variable, and execute its first argument instead.
-      words.addAll(List.of("sh", "-c", "exec \"$@\"", "sh"));
+      argv.addAll(List.of("sh", "-c", "exec \"$@\"", "sh"));
     }
-    words.addAll(launch.words());
+    argv.addAll(launch.words());
     host.awaitConnection();
     follow();
     rotateAssertions();
     Life last = life;
     Life next = new Life(disk == null ? () -> false : disk.onNodeStart());
-    String ended = host.ask(words.toArray(String[]::new));
+    String ended = host.call(argv.toArray(String[]::new));
     // If the node was already running, its current incarnation continues.
     if (!ended.equals("running")) {
       life = next;
@@ -158,12 +158,12 @@ final class HostNode implements ClusterNode {
    */
   private void rotateAssertions() throws IOException {
     for (Path copy : copies.subList(1, copies.size())) {
-      long size = Long.parseLong(host.ask("file_size", nameOf(copy)));
-      if (size > 0 && !List.of("running", "paused").contains(host.ask("node_state"))) {
+      long size = Long.parseLong(host.call("file_size", nameOf(copy)));
+      if (size > 0 && !List.of("running", "paused").contains(host.call("node_state"))) {
         await(copy, size);
         Objects.requireNonNull(following.remove(copy)).stop();
         ProgramOutput.rotate(copy);
-        host.ask("renew_file", nameOf(copy));
+        host.call("renew_file", nameOf(copy));
         follow();
       }
     }
@@ -178,7 +178,7 @@ final class HostNode implements ClusterNode {
     if (!code.isEmpty()
         && !allowed.includes(Integer.parseInt(code))
         && of.settle()
-        && !of.diskIsToBlame.getAsBoolean()) {
+        && !of.diskCausedExit.getAsBoolean()) {
       events.exited(new NodeExit(name, Integer.parseInt(code)));
     }
   }
@@ -207,7 +207,7 @@ final class HostNode implements ClusterNode {
   public void kill() throws IOException {
     Life current = life;
     if (!isDown()) {
-      exited(current, host.ask("kill_node"));
+      exited(current, host.call("kill_node"));
       if (disk != null) {
         disk.onNodeExit();
       }
@@ -217,12 +217,12 @@ final class HostNode implements ClusterNode {
 
   @Override
   public void pause() throws IOException {
-    host.ask("pause_node");
+    host.call("pause_node");
   }
 
   @Override
   public void resume() throws IOException {
-    host.ask("signal_node", "CONT");
+    host.call("signal_node", "CONT");
   }
 
   @Override
@@ -230,12 +230,12 @@ final class HostNode implements ClusterNode {
     if (isDown()) {
       return NodeCondition.DOWN;
     }
-    String seen = host.ask("node_state");
+    String seen = host.call("node_state");
     return switch (seen) {
       case "running" -> NodeCondition.RUNNING;
       case "paused" -> NodeCondition.PAUSED;
       default ->
-          life.isSettled() || allowed != AllowedExit.NONE || life.diskIsToBlame.getAsBoolean()
+          life.isSettled() || allowed != AllowedExit.NONE || life.diskCausedExit.getAsBoolean()
               ? NodeCondition.DOWN
               : NodeCondition.EXITED;
     };
@@ -243,7 +243,7 @@ final class HostNode implements ClusterNode {
 
   @Override
   public void setDisk(DiskState state) throws IOException {
-    Objects.requireNonNull(disk, "the run has no disk faults").become(state);
+    Objects.requireNonNull(disk, "the run has no disk faults").setState(state);
   }
 
   @Override
@@ -260,11 +260,11 @@ final class HostNode implements ClusterNode {
   @Override
   public void setClock(ClockState state) throws IOException {
     if (state.ahead().isZero()) {
-      host.ask("restore_clock");
+      host.call("restore_clock");
     } else if (state.period().isZero()) {
-      host.ask("skew_clock", Long.toString(state.ahead().toNanos()));
+      host.call("skew_clock", Long.toString(state.ahead().toNanos()));
     } else {
-      host.ask(
+      host.call(
           "skew_clock",
           Long.toString(state.ahead().toNanos()),
           BigDecimal.valueOf(state.period().toNanos() / 2, 9).toPlainString());
@@ -273,10 +273,11 @@ final class HostNode implements ClusterNode {
 
   @Override
   public ClockReading readClock() throws IOException {
-    long askedNanos = System.nanoTime();
-    Duration ahead = Duration.ofNanos(Long.parseLong(host.ask("clock_offset")));
-    long halfNanos = (System.nanoTime() - askedNanos) / 2;
-    return new ClockReading(askedNanos + halfNanos, halfNanos, askedNanos + halfNanos, ahead);
+    long requestedNanos = System.nanoTime();
+    Duration ahead = Duration.ofNanos(Long.parseLong(host.call("clock_offset")));
+    long halfNanos = (System.nanoTime() - requestedNanos) / 2;
+    return new ClockReading(
+        requestedNanos + halfNanos, halfNanos, requestedNanos + halfNanos, ahead);
   }
 
   @Override
@@ -302,7 +303,7 @@ final class HostNode implements ClusterNode {
   @Override
   public void erase() throws IOException {
     Life current = life;
-    exited(current, host.ask("erase_data", data));
+    exited(current, host.call("erase_data", data));
     if (disk != null) {
       disk.erase();
     }
@@ -321,9 +322,9 @@ final class HostNode implements ClusterNode {
   @Override
   public void end() throws IOException {
     life.settle();
-    host.ask("stop_node");
+    host.call("stop_node");
     for (Map.Entry<Path, HostFiles.Follower> each : following.entrySet()) {
-      await(each.getKey(), Long.parseLong(host.ask("file_size", nameOf(each.getKey()))));
+      await(each.getKey(), Long.parseLong(host.call("file_size", nameOf(each.getKey()))));
       each.getValue().stop();
     }
   }

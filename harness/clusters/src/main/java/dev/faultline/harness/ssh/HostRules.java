@@ -38,11 +38,11 @@ record HostRules(
     TCP("tcp", 6),
     UDP("udp", 17);
 
-    private final String word;
+    private final String keyword;
     private final int number;
 
-    Protocol(String word, int number) {
-      this.word = word;
+    Protocol(String keyword, int number) {
+      this.keyword = keyword;
       this.number = number;
     }
   }
@@ -66,7 +66,7 @@ record HostRules(
     return Stream.concat(
             assigned.stream(),
             observed.getOrDefault(node, List.of()).stream()
-                .filter(port -> port.matches(protocol.word + "/\\d{1,5}"))
+                .filter(port -> port.matches(protocol.keyword + "/\\d{1,5}"))
                 .map(port -> Integer.parseInt(port.substring(port.indexOf('/') + 1))))
         .collect(ImmutableSortedSet.toImmutableSortedSet(Integer::compare));
   }
@@ -113,10 +113,10 @@ record HostRules(
         String ours = set(ports(node, protocol));
         String theirs = set(ports(link.from(), protocol));
         // No packet matches both rules, so a lossy link draws one random number per packet.
-        rules.add("%s %s dport %s %s".formatted(from, protocol.word, ours, drop));
+        rules.add("%s %s dport %s %s".formatted(from, protocol.keyword, ours, drop));
         rules.add(
             "%1$s %2$s dport != %3$s %2$s sport %4$s %5$s"
-                .formatted(from, protocol.word, ours, theirs, drop));
+                .formatted(from, protocol.keyword, ours, theirs, drop));
       }
     });
     return rules;

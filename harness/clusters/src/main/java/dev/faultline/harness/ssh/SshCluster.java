@@ -115,14 +115,14 @@ public final class SshCluster implements Closeable {
       facts.checkClocks(HostFacts.localKernel());
       claimClocks();
     }
-    Map<String, String> swept = hosts.each(node -> hosts.of(node).ask("sweep"));
+    Map<String, String> swept = hosts.each(node -> hosts.of(node).call("sweep"));
     swept.forEach((node, left) -> {
       if (!left.isEmpty()) {
         events.progress("cleaned up after an interrupted run on " + hosts.of(node).name());
       }
     });
     if (needs.contains(Capability.SLOW) || needs.contains(Capability.BANDWIDTH)) {
-      facts.checkShaping(hosts.each(node -> hosts.of(node).ask(facts.shapingRequest(node))));
+      facts.checkShaping(hosts.each(node -> hosts.of(node).call(facts.shapingRequest(node))));
     }
     return install(addresses(facts), facts, launches);
   }
@@ -142,7 +142,7 @@ public final class SshCluster implements Closeable {
 
   private void claimClocks() throws EnvironmentException {
     for (Map.Entry<String, String> other :
-        hosts.each(node -> hosts.of(node).ask("claim_clock")).entrySet()) {
+        hosts.each(node -> hosts.of(node).call("claim_clock")).entrySet()) {
       if (!other.getValue().isEmpty()) {
         throw new EnvironmentException(
             "refusing --set-clocks: another run is setting the clock of %s (%s)"

@@ -66,25 +66,25 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
 
   /** Prepares a command on the master's connection that must exit within {@code timeout}. */
   ExternalCommand session(String command, Duration timeout) throws IOException {
-    return new ExternalCommand(words(SESSION_OPTIONS, command), timeout).directory(directory);
+    return new ExternalCommand(argv(SESSION_OPTIONS, command), timeout).directory(directory);
   }
 
   private ProcessBuilder ssh(List<String> options, String command) throws IOException {
-    return new ProcessBuilder(words(options, command)).directory(directory.toFile());
+    return new ProcessBuilder(argv(options, command)).directory(directory.toFile());
   }
 
-  private List<String> words(List<String> options, String command) throws IOException {
-    List<String> words = new ArrayList<>(IGNORING_SIGINT);
-    words.add("ssh");
+  private List<String> argv(List<String> options, String command) throws IOException {
+    List<String> argv = new ArrayList<>(IGNORING_SIGINT);
+    argv.add("ssh");
     if (settings.config().isPresent()) {
-      words.addAll(List.of("-F", linkTo(settings.config().get())));
+      argv.addAll(List.of("-F", linkTo(settings.config().get())));
     }
-    settings.user().ifPresent(user -> words.addAll(List.of("-l", user)));
-    words.addAll(options);
-    words.addAll(
+    settings.user().ifPresent(user -> argv.addAll(List.of("-l", user)));
+    argv.addAll(options);
+    argv.addAll(
         List.of("-T", "-S", node + ".ssh", "-o", "BatchMode=yes", "-o", "RemoteCommand=none"));
-    words.addAll(List.of("--", host, command));
-    return words;
+    argv.addAll(List.of("--", host, command));
+    return argv;
   }
 
   /**
@@ -151,8 +151,8 @@ record SshCommand(Path directory, String node, String host, SshSettings settings
     }
   }
 
-  /** Quotes {@code word} for a POSIX shell. */
-  static String quoted(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
+  /** Quotes {@code argument} for a POSIX shell. */
+  static String quoted(String argument) {
+    return "'" + argument.replace("'", "'\\''") + "'";
   }
 }

@@ -53,7 +53,7 @@ final class SshHost implements Closeable {
   private final String table;
   private final Listener listener;
   private final AtomicInteger requests = new AtomicInteger();
-  private final Map<String, CompletableFuture<String>> asked = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<String>> pendingRequests = new ConcurrentHashMap<>();
   private volatile Process master;
   private volatile boolean closing;
   private volatile CompletableFuture<?> connected = CompletableFuture.completedFuture(null);
@@ -145,7 +145,7 @@ final class SshHost implements Closeable {
     try (BufferedReader in = process.inputReader()) {
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] parts = line.split(" ", 3);
-        CompletableFuture<String> answer = asked.remove(parts[0]);
+        CompletableFuture<String> answer = pendingRequests.remove(parts[0]);
         if (answer != null && parts.length > 2) {
           if (parts[1].equals("0")) {
             answer.complete(parts[2].strip());
@@ -157,8 +157,8 @@ final class SshHost implements Closeable {
     } catch (IOException unused) {
       // Handled like the end of the stream.
     }
-    asked.values().forEach(answer -> answer.completeExceptionally(unreachable(null)));
-    asked.clear();
+    pendingRequests.values().forEach(answer -> answer.completeExceptionally(unreachable(null)));
+    pendingRequests.clear();
     if (!closing) {
       reconnect();
     }
@@ -221,13 +221,13 @@ final class SshHost implements Closeable {
   }
 
   /** Calls a function of {@code host.sh}. Completes with its output. */
-  CompletableFuture<String> request(String... words) {
+  CompletableFuture<String> request(String... argv) {
     String id = Integer.toString(requests.incrementAndGet());
     CompletableFuture<String> answer = new CompletableFuture<>();
-    asked.put(id, answer);
+    pendingRequests.put(id, answer);
     String line =
-        Arrays.stream(words)
-            .map(word -> SshCommand.quoted(word).replace("\n", "'\"$nl\"'"))
+        Arrays.stream(argv)
+            .map(argument -> SshCommand.quoted(argument).replace("\n", "'\"$nl\"'"))
             .collect(Collectors.joining(" ", id + " ", "\n"));
     try {
       var out = master.getOutputStream();
@@ -236,26 +236,26 @@ final class SshHost implements Closeable {
         out.flush();
       }
     } catch (IOException e) {
-      asked.remove(id);
+      pendingRequests.remove(id);
       return CompletableFuture.failedFuture(unreachable(e));
     }
     return answer.orTimeout(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /** Like {@link #request}, but waits for the output. */
-  String ask(String... words) throws IOException {
+  String call(String... argv) throws IOException {
     try {
-      return request(words).join();
+      return request(argv).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof IOException failure
           ? new IOException(failure.getMessage(), failure)
-          : new IOException(name() + " timed out on the request '" + words[0] + "'", e);
+          : new IOException(name() + " timed out on the request '" + argv[0] + "'", e);
     }
   }
 
   /** Returns the facts that the host reports about itself. */
   Map<String, String> facts() throws IOException {
-    return Splitter.on(' ').withKeyValueSeparator('=').split(ask("facts"));
+    return Splitter.on(' ').withKeyValueSeparator('=').split(call("facts"));
   }
 
   /** Returns access to the run directory on the host. */
@@ -271,7 +271,7 @@ final class SshHost implements Closeable {
     @Nullable IOException failure = null;
     if (last.isAlive()) {
       try {
-        ask("leave");
+        call("leave");
       } catch (IOException e) {
         failure = e;
       }

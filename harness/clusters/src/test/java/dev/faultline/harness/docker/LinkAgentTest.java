@@ -94,14 +94,15 @@ class LinkAgentTest {
   @Test
   void socketsThatStayAreAnError() throws Exception {
     answer("no sockets-left");
-    assertThatThrownBy(() -> agent.cleanse(2380, PATIENCE)).hasMessageContaining("sockets-left");
+    assertThatThrownBy(() -> agent.resetConnections(2380, PATIENCE))
+        .hasMessageContaining("sockets-left");
     assertThat(asked.take()).isEqualTo("cleanse 2380");
   }
 
   @Test
   void anAgentThatHangsUpIsAnError() {
     answer(null);
-    assertThatThrownBy(() -> agent.ask("ping", PATIENCE))
+    assertThatThrownBy(() -> agent.request("ping", PATIENCE))
         .hasMessageContaining("closed the connection");
   }
 

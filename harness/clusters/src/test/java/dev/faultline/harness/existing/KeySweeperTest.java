@@ -34,7 +34,8 @@ class KeySweeperTest {
       new KeySweeper(
           new KeySweeper.Systems() {
             @Override
-            public <T> T ask(KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {
+            public <T> T withSystem(
+                KeySweeper.SystemSource source, Function<SystemUnderTest, T> action) {
               loaded.add(source);
               return action.apply(new Store());
             }

@@ -15,10 +15,10 @@ class ProcessTableTest {
   @Test
   void aProcessIsKnownByItsIdAndItsStart() {
     String start = ProcessTable.start(SELF).orElseThrow();
-    assertThat(ProcessTable.lives(List.of(Long.toString(SELF), start))).isTrue();
-    assertThat(ProcessTable.lives(List.of(Long.toString(SELF), "1" + start))).isFalse();
-    assertThat(ProcessTable.lives(List.of(Long.toString(SELF)))).isFalse();
-    assertThat(ProcessTable.lives(List.of("torn", start))).isFalse();
+    assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF), start))).isTrue();
+    assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF), "1" + start))).isFalse();
+    assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF)))).isFalse();
+    assertThat(ProcessTable.isAlive(List.of("torn", start))).isFalse();
   }
 
   /** Else a step of the clock would make every living owner look dead. */
@@ -29,13 +29,13 @@ class ProcessTableTest {
     Instant byTheClock = ProcessHandle.current().info().startInstant().orElseThrow();
     assertThat(start).doesNotContain(Long.toString(byTheClock.getEpochSecond())).contains("@");
     String otherBoot = start.substring(0, start.indexOf('@')) + "@another-boot";
-    assertThat(ProcessTable.lives(List.of(Long.toString(SELF), otherBoot))).isFalse();
+    assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF), otherBoot))).isFalse();
   }
 
   @Test
   void aStartByTheWallClockIsUnderstoodToo() {
     long millis = ProcessHandle.current().info().startInstant().orElseThrow().toEpochMilli();
-    assertThat(ProcessTable.lives(List.of(Long.toString(SELF), Long.toString(millis)))).isTrue();
-    assertThat(ProcessTable.lives(List.of(Long.toString(SELF), "1000"))).isFalse();
+    assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF), Long.toString(millis)))).isTrue();
+    assertThat(ProcessTable.isAlive(List.of(Long.toString(SELF), "1000"))).isFalse();
   }
 }

@@ -144,7 +144,7 @@ final class ConcurrentReconfiguration {
     private String at = "";
 
     /** The node to which this operator sends requests until one fails. */
-    private String asked = one(nodes);
+    private String contact = one(nodes);
 
     Operator(Membership membership) {
       this.membership = membership;
@@ -182,7 +182,7 @@ final class ConcurrentReconfiguration {
     }
 
     private CompletionStage<Void> remove(String node) {
-      return ask(
+      return requestChange(
           node,
           isMember -> isMember,
           through -> {
@@ -194,34 +194,34 @@ final class ConcurrentReconfiguration {
     }
 
     private CompletionStage<Void> add(String node) {
-      return ask(node, isMember -> !isMember, through -> membership.add(through, node));
+      return requestChange(node, isMember -> !isMember, through -> membership.add(through, node));
     }
 
     private CompletionStage<Void> promote(String node) {
-      return ask(node, unused -> true, through -> membership.promote(through, node));
+      return requestChange(node, unused -> true, through -> membership.promote(through, node));
     }
 
     /**
      * Sends a request unless it is unnecessary. First looks up the current member for {@code node},
      * so that a delayed request cannot affect a member that was added later.
      */
-    private CompletionStage<Void> ask(
+    private CompletionStage<Void> requestChange(
         String node, Predicate<Boolean> isNeeded, Function<String, CompletionStage<Void>> request) {
-      String first = asked;
+      String first = contact;
       return membership
           .members(first)
           .thenCompose(members ->
               isNeeded.test(members.containsKey(node))
-                  ? askSome(first, request)
+                  ? requestViaAny(first, request)
                   : CompletableFuture.completedFuture(null))
-          .whenComplete((unused, failure) -> asked = failure == null ? asked : one(nodes));
+          .whenComplete((unused, failure) -> contact = failure == null ? contact : one(nodes));
     }
 
     /**
      * Sends a request to {@code node}, and in half of the cases also to a random node. Completes as
      * soon as one succeeds.
      */
-    private CompletionStage<Void> askSome(
+    private CompletionStage<Void> requestViaAny(
         String node, Function<String, CompletionStage<Void>> request) {
       CompletionStage<Void> first = request.apply(node);
       if (random.nextBoolean()) {

@@ -20,7 +20,7 @@ final class CoveragePoints {
   /** The maximum interval between two coverage points that count as a pair. */
   private static final long TOGETHER_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private static final class Moment {
+  private static final class Point {
     private final String name;
     private final int number;
     private long count;
@@ -29,44 +29,44 @@ final class CoveragePoints {
     /** The numbers of the coverage points that this one has closely followed. */
     private final BitSet followed = new BitSet();
 
-    private Moment(String name, int number) {
+    private Point(String name, int number) {
       this.name = name;
       this.number = number;
     }
   }
 
-  private final Map<String, Moment> byName = new HashMap<>();
-  private final List<Moment> inOrder = new ArrayList<>();
+  private final Map<String, Point> byName = new HashMap<>();
+  private final List<Point> inOrder = new ArrayList<>();
   private final SortedMap<String, Long> combinations = new TreeMap<>();
-  private @Nullable Moment last;
+  private @Nullable Point last;
 
   /** Records that a coverage point has been reached. */
   void reached(String name, long nowNanos) {
-    Moment moment = byName.get(name);
-    if (moment == null) {
-      moment = new Moment(name, inOrder.size());
-      byName.put(name, moment);
-      inOrder.add(moment);
+    Point point = byName.get(name);
+    if (point == null) {
+      point = new Point(name, inOrder.size());
+      byName.put(name, point);
+      inOrder.add(point);
     }
     // If the same point repeats, its pairs with all other points were recorded last time.
-    List<Moment> before = moment == last ? List.of(moment) : inOrder;
-    for (Moment earlier : before) {
+    List<Point> before = point == last ? List.of(point) : inOrder;
+    for (Point earlier : before) {
       if (nowNanos - earlier.lastNanos <= TOGETHER_NANOS
           && earlier.count > 0
-          && !moment.followed.get(earlier.number)) {
-        moment.followed.set(earlier.number);
+          && !point.followed.get(earlier.number)) {
+        point.followed.set(earlier.number);
         combinations.put(earlier.name + ", then " + name, nowNanos);
       }
     }
-    moment.count++;
-    moment.lastNanos = nowNanos;
-    last = moment;
+    point.count++;
+    point.lastNanos = nowNanos;
+    last = point;
   }
 
   /** Returns how often each coverage point was reached. */
   SortedMap<String, Long> counts() {
     SortedMap<String, Long> counts = new TreeMap<>();
-    inOrder.forEach(moment -> counts.put(moment.name, moment.count));
+    inOrder.forEach(point -> counts.put(point.name, point.count));
     return counts;
   }
 

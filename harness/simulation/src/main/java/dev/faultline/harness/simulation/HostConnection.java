@@ -17,24 +17,24 @@ import org.jspecify.annotations.Nullable;
 final class HostConnection implements SimulatedConnection {
 
   private final SimulatedHost host;
-  private final Consumer<Runnable> way;
+  private final Consumer<Runnable> delivery;
   private final Scheduler scheduler;
 
   /**
    * Creates a connection to {@code host}.
    *
-   * @param way delivers requests and responses to the other end
+   * @param delivery delivers requests and responses to the other end
    */
-  HostConnection(SimulatedHost host, Consumer<Runnable> way, Scheduler scheduler) {
+  HostConnection(SimulatedHost host, Consumer<Runnable> delivery, Scheduler scheduler) {
     this.host = host;
-    this.way = way;
+    this.delivery = delivery;
     this.scheduler = scheduler;
   }
 
   @Override
   public <A> CompletionStage<A> call(
       Function<SimulatedNode, CompletionStage<A>> request, Duration timeout) {
-    Answer<A> answer = ask(request);
+    Answer<A> answer = submit(request);
     answer.deadline =
         scheduler.after(
             timeout.toNanos(),
@@ -48,9 +48,9 @@ final class HostConnection implements SimulatedConnection {
   }
 
   /** Like {@link #call}, but without a timeout. */
-  <A> Answer<A> ask(Function<SimulatedNode, CompletionStage<A>> request) {
+  <A> Answer<A> submit(Function<SimulatedNode, CompletionStage<A>> request) {
     Answer<A> answer = new Answer<>();
-    way.accept(() -> arrive(request, answer));
+    delivery.accept(() -> arrive(request, answer));
     return answer;
   }
 
@@ -77,7 +77,7 @@ final class HostConnection implements SimulatedConnection {
 
   private void back(Runnable arrival) {
     if (!host.isUnplugged()) {
-      way.accept(arrival);
+      delivery.accept(arrival);
     }
   }
 

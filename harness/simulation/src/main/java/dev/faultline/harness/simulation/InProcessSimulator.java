@@ -39,7 +39,7 @@ public record InProcessSimulator(SimulatedSystem system, SystemOptions options)
 
   @Override
   public List<String> coveragePoints() {
-    return SimulatedCluster.momentsOf(system);
+    return SimulatedCluster.coveragePointsOf(system);
   }
 
   @Override

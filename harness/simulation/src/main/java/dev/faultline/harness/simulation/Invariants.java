@@ -21,15 +21,15 @@ final class Invariants {
    *
    * @throws InvariantViolationException if a different fact has been recorded
    */
-  int hold(Promise promise, Object about, Object fact) {
-    Map<Object, Object> ofPromise = facts.computeIfAbsent(promise, unused -> new HashMap<>());
-    Object known = ofPromise.putIfAbsent(about, fact);
+  int hold(Promise invariant, Object about, Object fact) {
+    Map<Object, Object> ofInvariant = facts.computeIfAbsent(invariant, unused -> new HashMap<>());
+    Object known = ofInvariant.putIfAbsent(about, fact);
     if (known == null) {
-      return ofPromise.size();
+      return ofInvariant.size();
     }
     if (!known.equals(fact)) {
       throw new InvariantViolationException(
-          promise,
+          invariant,
           "for " + about + " there are " + known + " and " + fact,
           about instanceof Promise.Matter matter ? matter.about() : About.NOTHING);
     }

@@ -25,7 +25,7 @@ final class LeaderChurn {
   private static final int MAX_IN_A_ROW = 5;
 
   /** How many times per election timeout the cluster is polled for a leader. */
-  private static final int LOOKS_IN_TIMEOUT = 50;
+  private static final int POLLS_PER_TIMEOUT = 50;
 
   /** The rest of a series is abandoned after this many election timeouts without a new leader. */
   private static final int LONGEST_TIMEOUTS = 4;
@@ -53,14 +53,14 @@ final class LeaderChurn {
     after(random.nextLong(REST_TIMEOUTS * electionNanos), () -> awaitLeader(null, row, 0));
   }
 
-  private void awaitLeader(@Nullable SimulatedHost deposed, int left, int looks) {
+  private void awaitLeader(@Nullable SimulatedHost deposed, int left, int polls) {
     Optional<SimulatedHost> leader =
         cluster.hosts().stream().filter(host -> host != deposed && host.leads()).findFirst();
     if (leader.isPresent()) {
       long reignNanos = (long) (electionNanos * Math.pow(random.nextDouble(), 4));
       after(reignNanos, left == 0 ? this::rest : () -> depose(leader.get(), left));
-    } else if (looks < LONGEST_TIMEOUTS * LOOKS_IN_TIMEOUT) {
-      after(electionNanos / LOOKS_IN_TIMEOUT, () -> awaitLeader(deposed, left, looks + 1));
+    } else if (polls < LONGEST_TIMEOUTS * POLLS_PER_TIMEOUT) {
+      after(electionNanos / POLLS_PER_TIMEOUT, () -> awaitLeader(deposed, left, polls + 1));
     } else {
       rest();
     }

@@ -28,7 +28,7 @@ final class NodeIncarnation implements SimulatedMachine {
    * The nth fact recorded for an invariant triggers a power loss with a probability of one in n
    * times this value.
    */
-  private static final int FLICKER_AFTER = 3;
+  private static final int POWER_LOSS_ONE_IN = 3;
 
   private final SimulatedHost host;
   private final SimulatedCluster cluster;
@@ -48,7 +48,7 @@ final class NodeIncarnation implements SimulatedMachine {
   private SimulatedHost.@Nullable Act doing;
 
   /** Whether the node loses power as soon as its current task finishes. */
-  private boolean flickers;
+  private boolean losesPower;
 
   /** The time until which the node is blocked on its disk. */
   private long busyUntilNanos;
@@ -119,15 +119,15 @@ final class NodeIncarnation implements SimulatedMachine {
     cluster.acting.lazySet(null);
     end = broken == null ? end : broken;
     if (end instanceof CrashAfterWrite.PowerFailure failure && host.lives(this)) {
-      cluster.blackouts.strike(host, failure);
+      cluster.crashAfterWrite.strike(host, failure);
     } else if (end != null && host.lives(this)) {
       host.endedBy(end);
     }
     if (cutOff) {
       host.disk.crash(() -> 0, host.world()); // Discards everything written after the power failed.
       host.start();
-    } else if (flickers && host.lives(this)) {
-      host.flicker(); // Messages in flight reach the next incarnation.
+    } else if (losesPower && host.lives(this)) {
+      host.powerCycle(); // Messages in flight reach the next incarnation.
     }
   }
 
@@ -201,7 +201,7 @@ final class NodeIncarnation implements SimulatedMachine {
 
   @Override
   public long draw() {
-    return cluster.draws.next(scheduler.nowNanos(), random, host.world());
+    return cluster.electionEntropy.next(scheduler.nowNanos(), random, host.world());
   }
 
   @Override
@@ -232,9 +232,9 @@ final class NodeIncarnation implements SimulatedMachine {
               message.getClass(),
               sizeBytes,
               cluster.delivery(host, peer, message)));
-      flickers |= host.world().brings(SimulatorFault.FLICKER, random);
-      if (host.world().brings(SimulatorFault.LEAP, random)) {
-        host.clock.leap(random);
+      losesPower |= host.world().occurs(SimulatorFault.FLICKER, random);
+      if (host.world().occurs(SimulatorFault.LEAP, random)) {
+        host.clock.jump(random);
       }
     }
   }
@@ -255,16 +255,16 @@ final class NodeIncarnation implements SimulatedMachine {
    * often.
    */
   @Override
-  public void hold(Promise promise, Object about, Object fact) {
+  public void hold(Promise invariant, Object about, Object fact) {
     if (cutOff) {
       return;
     }
     try {
-      int known = cluster.promises.hold(promise, about, fact);
-      flickers |=
-          host.world().share(SimulatorFault.FLICKER) > 0
+      int known = cluster.invariants.hold(invariant, about, fact);
+      losesPower |=
+          host.world().rate(SimulatorFault.FLICKER) > 0
               && known > 0
-              && random.nextInt(FLICKER_AFTER * known) == 0;
+              && random.nextInt(POWER_LOSS_ONE_IN * known) == 0;
     } catch (InvariantViolationException e) {
       broken = e;
       throw e;
@@ -279,12 +279,12 @@ final class NodeIncarnation implements SimulatedMachine {
 
   @Override
   public <T> T shared(Class<T> type, Supplier<T> first) {
-    return cluster.promises.shared(type, first);
+    return cluster.invariants.shared(type, first);
   }
 
   @Override
-  public void reached(String moment) {
-    cluster.reached(host, moment);
+  public void reached(String point) {
+    cluster.reached(host, point);
   }
 
   @Override
@@ -292,7 +292,7 @@ final class NodeIncarnation implements SimulatedMachine {
     if (!host.lives(this)) {
       return;
     }
-    if (host.world().brings(SimulatorFault.FLICKER, random)) {
+    if (host.world().occurs(SimulatorFault.FLICKER, random)) {
       cutOff = true;
       host.crash(NodeCondition.DOWN);
       return;

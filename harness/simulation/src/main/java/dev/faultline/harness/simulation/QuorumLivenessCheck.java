@@ -33,7 +33,7 @@ final class QuorumLivenessCheck {
 
   private static final int ELECTION_TIMEOUTS = 10;
   private static final Duration MIN_BOUND = Duration.ofSeconds(20);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** No workload uses this key, so writes to it need not appear in any history. */
   private static final String KEY = "faultline-majority";
@@ -102,11 +102,11 @@ final class QuorumLivenessCheck {
   void begin() {
     wholeSinceNanos = scheduler.nowNanos();
     others.forEach(host -> host.holdBack(true));
-    look();
+    poll();
     write();
   }
 
-  private void look() {
+  private void poll() {
     if (over) {
       return;
     }
@@ -123,7 +123,7 @@ final class QuorumLivenessCheck {
       finish(Progress.of(majority).isServiceSince(halfway) ? null : standings());
       return;
     }
-    scheduler.after(LOOK_EVERY.toNanos(), this::look);
+    scheduler.after(POLL_INTERVAL.toNanos(), this::poll);
   }
 
   private boolean reachEachOther() {
@@ -137,17 +137,17 @@ final class QuorumLivenessCheck {
     if (over) {
       return;
     }
-    SimulatedHost asked = majority.get(writes++ % majority.size());
+    SimulatedHost target = majority.get(writes++ % majority.size());
     var unused =
         clients
-            .open(asked.name)
+            .open(target.name)
             .thenCompose(client ->
                 client.invoke(operation()).whenComplete((unused2, unused3) -> client.close()))
             .whenComplete((outcome, unused2) -> {
               if (outcome instanceof Outcome.Ok) {
                 finish(null);
               } else {
-                scheduler.after(LOOK_EVERY.toNanos(), this::write);
+                scheduler.after(POLL_INTERVAL.toNanos(), this::write);
               }
             });
   }

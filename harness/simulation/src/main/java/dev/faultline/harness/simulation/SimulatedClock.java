@@ -24,7 +24,7 @@ public final class SimulatedClock {
   private static final long NEVER_NANOS = 1L << 60;
 
   private static final long MAX_AT_FIRST_NANOS = Duration.ofDays(100).toNanos();
-  private static final long LONGEST_LEAP_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long MAX_JUMP_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final double ownRate;
   private double rate;
@@ -50,7 +50,7 @@ public final class SimulatedClock {
 
   /** Creates clocks with a random drift within the limit that {@code world} sets. */
   public SimulatedClock(SimulatorFaultRates world, RandomGenerator random) {
-    double drift = world.share(SimulatorFault.DRIFT);
+    double drift = world.rate(SimulatorFault.DRIFT);
     ownRate = drift == 0 ? 1 : 1 + random.nextDouble(-drift, drift);
     rate = ownRate;
     aheadNanos = drift == 0 ? 0 : random.nextLong(MAX_AT_FIRST_NANOS);
@@ -133,7 +133,7 @@ public final class SimulatedClock {
   }
 
   /** Applies a clock fault. The monotonic clock changes only its rate, and does not jump. */
-  public void become(ClockState state, long worldNanos) {
+  public void setState(ClockState state, long worldNanos) {
     long wallBefore = wallAt(worldNanos);
     aheadNanos = at(worldNanos);
     sinceNanos = worldNanos;
@@ -150,7 +150,7 @@ public final class SimulatedClock {
         worldNanos, 0, at(worldNanos), Duration.ofNanos(wallAt(worldNanos) - worldNanos));
   }
 
-  void leap(RandomGenerator random) {
-    aheadNanos += random.nextLong(LONGEST_LEAP_NANOS);
+  void jump(RandomGenerator random) {
+    aheadNanos += random.nextLong(MAX_JUMP_NANOS);
   }
 }

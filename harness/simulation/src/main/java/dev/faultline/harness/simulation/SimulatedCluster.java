@@ -59,7 +59,7 @@ public final class SimulatedCluster extends VirtualCluster {
    * Background faults that repeatedly hit individual machines. They stop when the planned faults
    * are healed, because no leader would otherwise last.
    */
-  private static final Set<SimulatorFault> STROKES =
+  private static final Set<SimulatorFault> MACHINE_FAULTS =
       EnumSet.of(
           SimulatorFault.FLICKER,
           SimulatorFault.LEAP,
@@ -71,7 +71,7 @@ public final class SimulatedCluster extends VirtualCluster {
   private static final String REPLACED_MEANWHILE =
       "a leader went on after a pause while another one led";
 
-  private static final Duration TRIAL_PATIENCE = Duration.ofSeconds(1);
+  private static final Duration QUORUM_CHECK_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * The time after healing at which the network and disks become as fast as possible, if membership
@@ -87,19 +87,19 @@ public final class SimulatedCluster extends VirtualCluster {
   private SimulatorFaultRates world;
   private final Map<String, SimulatedHost> hosts = new LinkedHashMap<>();
   private final Map<String, Throwable> deaths = new HashMap<>();
-  private final CoveragePoints moments = new CoveragePoints();
+  private final CoveragePoints coveragePoints = new CoveragePoints();
   private final SimulatedMembers members;
-  private final LeaderChurn coups;
+  private final LeaderChurn leaderChurn;
 
-  private @Nullable QuorumLivenessCheck trial;
+  private @Nullable QuorumLivenessCheck quorumCheck;
   private @Nullable SimulatedHost isolated;
 
   // State shared by the hosts.
   final RandomGenerator random;
-  final TargetedFaults ambush;
-  final CrashAfterWrite blackouts;
-  final Invariants promises = new Invariants();
-  final Draws draws = new Draws();
+  final TargetedFaults targetedFaults;
+  final CrashAfterWrite crashAfterWrite;
+  final Invariants invariants = new Invariants();
+  final ElectionEntropy electionEntropy = new ElectionEntropy();
 
   /**
    * The incarnation whose code the loop's thread is executing, or null. Read by the watchdog
@@ -131,9 +131,9 @@ public final class SimulatedCluster extends VirtualCluster {
     this.world = world;
     this.watch = watch;
     network.setTracer(Tracer.of(watch));
-    this.ambush = new TargetedFaults(this, options.electionTimeout());
-    this.blackouts = new CrashAfterWrite(this);
-    this.coups = new LeaderChurn(this, options.electionTimeout());
+    this.targetedFaults = new TargetedFaults(this, options.electionTimeout());
+    this.crashAfterWrite = new CrashAfterWrite(this);
+    this.leaderChurn = new LeaderChurn(this, options.electionTimeout());
     nodes.forEach(node -> hosts.put(node, new SimulatedHost(node, this, world.calm())));
     this.members = new SimulatedMembers(this, system, world, options.electionTimeout());
   }
@@ -174,9 +174,9 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   /** Records that a node has reached a coverage point, which may trigger targeted faults. */
-  void reached(SimulatedHost host, String moment) {
-    moments.reached(moment, scheduler.nowNanos());
-    ambush.reached(host, moment);
+  void reached(SimulatedHost host, String point) {
+    coveragePoints.reached(point, scheduler.nowNanos());
+    targetedFaults.reached(host, point);
   }
 
   /** Reports a trace event. The event is not even created if there is no listener. */
@@ -188,16 +188,16 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public void startBackgroundFaults() {
-    become(world);
+    setFaultRates(world);
     members.startBackgroundFaults();
-    if (world.share(SimulatorFault.COUPS) > 0 && system.reportsStatus()) {
-      coups.rest();
+    if (world.rate(SimulatorFault.COUPS) > 0 && system.reportsStatus()) {
+      leaderChurn.rest();
     }
   }
 
-  private void become(SimulatorFaultRates settings) {
-    network.become(settings);
-    hosts.values().forEach(host -> host.become(settings));
+  private void setFaultRates(SimulatorFaultRates settings) {
+    network.setFaultRates(settings);
+    hosts.values().forEach(host -> host.setFaultRates(settings));
   }
 
   /**
@@ -207,10 +207,10 @@ public final class SimulatedCluster extends VirtualCluster {
    */
   @Override
   public void stopMachineFaults() {
-    world = world.without(STROKES);
-    become(world);
-    ambush.end();
-    coups.end();
+    world = world.without(MACHINE_FAULTS);
+    setFaultRates(world);
+    targetedFaults.end();
+    leaderChurn.end();
     scheduler.after(QUICK_AFTER.toNanos(), this::letMembersCatchUp);
     boolean isTried = !random.nextBoolean();
     List<SimulatedHost> drawn = hosts();
@@ -221,9 +221,9 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   private void letMembersCatchUp() {
-    if (world.share(SimulatorFault.OPERATORS) > 0 || !members.areSettled()) {
+    if (world.rate(SimulatorFault.OPERATORS) > 0 || !members.areSettled()) {
       world = world.quickest();
-      become(world);
+      setFaultRates(world);
     }
   }
 
@@ -231,15 +231,15 @@ public final class SimulatedCluster extends VirtualCluster {
     if (!members.areSettled()) {
       return; // The majority is not well defined while members are rejoining.
     }
-    become(world.calm());
-    trial =
+    setFaultRates(world.calm());
+    quorumCheck =
         new QuorumLivenessCheck(
             this,
-            system.clientsOf(clientEndpoints(), TRIAL_PATIENCE),
+            system.clientsOf(clientEndpoints(), QUORUM_CHECK_TIMEOUT),
             drawn,
             options.electionTimeout(),
             breach -> {
-              become(world);
+              setFaultRates(world);
               if (breach != null) {
                 drawn
                     .getFirst()
@@ -248,7 +248,7 @@ public final class SimulatedCluster extends VirtualCluster {
                             ClusterInvariant.MAJORITY_SERVES, breach, About.NOTHING));
               }
             });
-    trial.begin();
+    quorumCheck.begin();
   }
 
   /**
@@ -268,7 +268,7 @@ public final class SimulatedCluster extends VirtualCluster {
               new TraceEvent.MessageArrived(scheduler.nowNanos(), to, from.name, message));
         }
         host.let(new Arrival(host, from.name, message));
-        ambush.heard(host, message);
+        targetedFaults.heard(host, message);
       }
     };
   }
@@ -328,22 +328,22 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   /** Returns the names of the coverage points that a cluster of {@code system} can reach. */
-  static List<String> momentsOf(SimulatedSystem system) {
-    List<String> moments = new ArrayList<>(system.moments());
-    if (!moments.isEmpty() && system.reportsStatus()) {
-      moments.add(REPLACED_MEANWHILE);
+  static List<String> coveragePointsOf(SimulatedSystem system) {
+    List<String> coveragePoints = new ArrayList<>(system.moments());
+    if (!coveragePoints.isEmpty() && system.reportsStatus()) {
+      coveragePoints.add(REPLACED_MEANWHILE);
     }
-    return moments;
+    return coveragePoints;
   }
 
   @Override
   public SortedMap<String, Long> moments() {
-    return moments.counts();
+    return coveragePoints.counts();
   }
 
   @Override
   public SortedMap<String, Long> combinations() {
-    return moments.combinations();
+    return coveragePoints.combinations();
   }
 
   @Override
@@ -353,7 +353,7 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public ClusterEffort effort() {
-    return promises
+    return invariants
         .shared(ClusterEffort.Tally.class, ClusterEffort.Tally::new)
         .with(network.sent());
   }
@@ -422,7 +422,7 @@ public final class SimulatedCluster extends VirtualCluster {
    */
   void goesOn(SimulatedHost host) {
     if (host.leads() && hosts.values().stream().anyMatch(other -> other != host && other.leads())) {
-      moments.reached(REPLACED_MEANWHILE, scheduler.nowNanos());
+      coveragePoints.reached(REPLACED_MEANWHILE, scheduler.nowNanos());
     }
   }
 
@@ -442,7 +442,7 @@ public final class SimulatedCluster extends VirtualCluster {
       return CompletableFuture.failedFuture(new IOException(node + " is no member"));
     }
     return new HostConnection(host(node), Runnable::run, scheduler)
-        .ask(running -> CompletableFuture.completedFuture(running.status()));
+        .submit(running -> CompletableFuture.completedFuture(running.status()));
   }
 
   @Override
@@ -464,8 +464,8 @@ public final class SimulatedCluster extends VirtualCluster {
 
   @Override
   public void close() {
-    if (trial != null) {
-      trial.abandon();
+    if (quorumCheck != null) {
+      quorumCheck.abandon();
     }
     members.close();
     hosts.values().forEach(host -> host.crash(NodeCondition.DOWN));

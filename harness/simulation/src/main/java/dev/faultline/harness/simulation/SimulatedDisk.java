@@ -42,9 +42,9 @@ final class SimulatedDisk {
   }
 
   /** Applies a planned disk fault, which is in addition to background faults. */
-  void become(DiskState state) {
+  void setState(DiskState state) {
     planned = state;
-    mend();
+    repair();
   }
 
   DiskState planned() {
@@ -82,7 +82,7 @@ final class SimulatedDisk {
    * operations.
    */
   long syncNanos(SimulatorFaultRates world) {
-    if (world.brings(SimulatorFault.OUTAGE, random)) {
+    if (world.occurs(SimulatorFault.OUTAGE, random)) {
       refuses = true;
       if (random.nextBoolean()) {
         directory.failWrites(FULL);
@@ -91,7 +91,7 @@ final class SimulatedDisk {
       }
     }
     long stallNanos =
-        world.brings(SimulatorFault.STALL, random) ? random.nextLong(LONGEST_STALL_NANOS) : 0;
+        world.occurs(SimulatorFault.STALL, random) ? random.nextLong(LONGEST_STALL_NANOS) : 0;
     return random.nextLong(world.syncNanos()) + 1 + stallNanos + planned.syncDelay().toNanos();
   }
 
@@ -113,10 +113,10 @@ final class SimulatedDisk {
    */
   Supplier<List<MachineEvent.LeftFile>> crash(RandomGenerator torn, SimulatorFaultRates world) {
     Map<String, Integer> written = directory.sizes();
-    RandomGenerator kept = planned.forgetful() && torn.nextBoolean() ? () -> 0 : torn;
-    directory.crash(kept);
-    journal.crash(kept);
-    if (!directory.isDamaged() && world.brings(SimulatorFault.DECAY, random)) {
+    RandomGenerator crashRandom = planned.forgetful() && torn.nextBoolean() ? () -> 0 : torn;
+    directory.crash(crashRandom);
+    journal.crash(crashRandom);
+    if (!directory.isDamaged() && world.occurs(SimulatorFault.DECAY, random)) {
       var unused = directory.damage(random, name -> true);
     }
     Map<String, Integer> left = directory.sizes();
@@ -154,7 +154,7 @@ final class SimulatedDisk {
   }
 
   /** Repairs all background faults and keeps the data. Planned faults remain in effect. */
-  void mend() {
+  void repair() {
     refuses = false;
     directory.failWrites(planned.full() ? FULL : null);
     directory.failSyncs(planned.failing() ? FAILING : null);

@@ -60,11 +60,11 @@ final class SimulatedHost implements VirtualCluster.Node {
   }
 
   /** Applies the background fault rates in {@code settings}. */
-  void become(SimulatorFaultRates settings) {
+  void setFaultRates(SimulatorFaultRates settings) {
     world = settings;
     disk.setChangeListener(
-        settings.share(SimulatorFault.BLACKOUT) > 0
-            ? kind -> cluster.blackouts.changed(kind, settings)
+        settings.rate(SimulatorFault.BLACKOUT) > 0
+            ? kind -> cluster.crashAfterWrite.changed(kind, settings)
             : null);
   }
 
@@ -100,7 +100,7 @@ final class SimulatedHost implements VirtualCluster.Node {
 
   @Override
   public void setDisk(DiskState state) {
-    disk.become(state);
+    disk.setState(state);
   }
 
   @Override
@@ -141,7 +141,7 @@ final class SimulatedHost implements VirtualCluster.Node {
       }
     });
     disk.reachPlatter();
-    cluster.ambush.reached(this, CAME_BACK);
+    cluster.targetedFaults.reached(this, CAME_BACK);
   }
 
   /**
@@ -150,7 +150,7 @@ final class SimulatedHost implements VirtualCluster.Node {
    */
   private void awaitRepair() {
     crash(NodeCondition.DOWN);
-    disk.mend();
+    disk.repair();
     awaitsRepair = true;
     cluster.scheduler.after(
         cluster.random.nextLong(LONGEST_REPAIR_NANOS),
@@ -215,7 +215,7 @@ final class SimulatedHost implements VirtualCluster.Node {
     if (condition == NodeCondition.PAUSED) {
       condition = NodeCondition.RUNNING;
       goOn();
-      cluster.ambush.reached(this, WENT_ON);
+      cluster.targetedFaults.reached(this, WENT_ON);
     }
   }
 
@@ -258,7 +258,7 @@ final class SimulatedHost implements VirtualCluster.Node {
   }
 
   /** Simulates a brief power failure: the node restarts immediately with its durable data. */
-  void flicker() {
+  void powerCycle() {
     crash(NodeCondition.DOWN);
     start();
   }

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedMembers implements MemberChanges.Hosts {
 
   /** The timeout of a membership change and, below, the delay before it is retried. */
-  private static final Duration AGREED_WITHIN = Duration.ofSeconds(2);
+  private static final Duration AGREEMENT_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final Duration MOMENT = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private static final CompletionStage<Void> DONE = CompletableFuture.completedStage(null);
 
   private final SimulatedCluster cluster;
   private final @Nullable MemberChanges changes;
-  private final @Nullable ConcurrentReconfiguration operators;
+  private final @Nullable ConcurrentReconfiguration reconfiguration;
 
   /** Nodes whose disks are about to be wiped, and that must not start in the meantime. */
   private final Set<String> beingErased = new HashSet<>(); // Never iterated.
@@ -42,15 +42,15 @@ final class SimulatedMembers implements MemberChanges.Hosts {
       Duration electionTimeout) {
     this.cluster = cluster;
     Function<Boolean, Optional<Membership>> amongOthers =
-        learners -> system.simulatedOperator(cluster.connections(), learners, AGREED_WITHIN);
+        learners -> system.simulatedOperator(cluster.connections(), learners, AGREEMENT_TIMEOUT);
     boolean hasOperators =
-        world.share(SimulatorFault.OPERATORS) > 0 && amongOthers.apply(true).isPresent();
-    this.operators =
+        world.rate(SimulatorFault.OPERATORS) > 0 && amongOthers.apply(true).isPresent();
+    this.reconfiguration =
         hasOperators
             ? new ConcurrentReconfiguration(
                 cluster.nodes(),
                 amongOthers.andThen(Optional::orElseThrow),
-                cluster.ambush::hitAny,
+                cluster.targetedFaults::hitAny,
                 cluster.scheduler,
                 cluster.random,
                 2 * electionTimeout.toNanos())
@@ -60,29 +60,29 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     this.changes =
         (hasOperators
                 ? amongOthers.apply(false)
-                : system.simulatedMembership(cluster.connections(), AGREED_WITHIN))
+                : system.simulatedMembership(cluster.connections(), AGREEMENT_TIMEOUT))
             .map(membership ->
                 new MemberChanges(
                     cluster.nodes(),
                     membership,
                     this,
-                    task -> cluster.scheduler.after(MOMENT.toNanos(), task)))
+                    task -> cluster.scheduler.after(RETRY_DELAY.toNanos(), task)))
             .orElse(null);
   }
 
   /** Starts the operators, if there are any. */
   void startBackgroundFaults() {
-    if (operators != null) {
-      operators.begin();
+    if (reconfiguration != null) {
+      reconfiguration.begin();
     }
   }
 
   /** Tells the operators to finish their current changes, and runs {@code then} when they have. */
   void whenLeftAlone(Runnable then) {
-    if (operators == null) {
+    if (reconfiguration == null) {
       then.run();
     } else {
-      operators.end(this::areSettled, then);
+      reconfiguration.end(this::areSettled, then);
     }
   }
 
@@ -94,7 +94,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   /** Returns whether the planned fault or an operator is removing or re-adding {@code node}. */
   boolean isChanging(String node) {
     return (changes != null && !changes.isSettled(node))
-        || (operators != null && operators.areAt(node));
+        || (reconfiguration != null && reconfiguration.areAt(node));
   }
 
   /** Returns whether {@code node} is a voter, as far as the planned fault is concerned. */
@@ -111,8 +111,8 @@ final class SimulatedMembers implements MemberChanges.Hosts {
 
   /** Adds {@code node} back as a new member. Returns empty if the membership is fixed. */
   Optional<CompletionStage<Void>> join(String node) {
-    if (operators != null) {
-      runAgain(node); // Operators may have re-added it, so the quorum may need it.
+    if (reconfiguration != null) {
+      startAndResume(node); // Operators may have re-added it, so the quorum may need it.
     }
     return Optional.ofNullable(changes).map(all -> all.join(node));
   }
@@ -124,7 +124,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     }
   }
 
-  private void runAgain(String node) {
+  private void startAndResume(String node) {
     start(node);
     cluster.host(node).resume();
   }
@@ -136,7 +136,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
 
   @Override
   public CompletionStage<Void> startJoining(String node, List<String> all) {
-    runAgain(node);
+    startAndResume(node);
     return DONE;
   }
 
@@ -149,7 +149,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
   @Override
   public CompletionStage<Void> erase(String node) {
     SimulatedHost host = cluster.host(node);
-    ConcurrentReconfiguration others = operators;
+    ConcurrentReconfiguration others = reconfiguration;
     if (others == null) {
       host.erase();
       return DONE;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedNetwork {
 
   /** TCP's minimum retransmission timeout. */
-  private static final long SENT_AGAIN_AFTER_NANOS = Duration.ofMillis(200).toNanos();
+  private static final long RETRANSMIT_NANOS = Duration.ofMillis(200).toNanos();
 
   /**
    * The exclusive upper bound on how many messages of the same type overtake a delayed duplicate
@@ -82,7 +82,7 @@ public final class SimulatedNetwork {
   }
 
   /** Applies the latency and background fault rates in {@code settings}. */
-  public void become(SimulatorFaultRates settings) {
+  public void setFaultRates(SimulatorFaultRates settings) {
     world = settings;
     if (tracer != null) {
       tracer.onRates(settings);
@@ -235,12 +235,11 @@ public final class SimulatedNetwork {
       return OptionalLong.empty();
     }
     long nanos = hopNanos() + heldUpNanos(link, state, sizeBytes);
-    if (world.brings(SimulatorFault.LOSS, random)) {
-      nanos += randomDelay(link.from(), link.to(), SENT_AGAIN_AFTER_NANOS);
+    if (world.occurs(SimulatorFault.LOSS, random)) {
+      nanos += randomDelay(link.from(), link.to(), RETRANSMIT_NANOS);
     }
-    if (world.brings(SimulatorFault.DELAY, random)) {
-      long delayNanos =
-          Math.min(random.nextLong(world.longestDelayNanos()), SENT_AGAIN_AFTER_NANOS);
+    if (world.occurs(SimulatorFault.DELAY, random)) {
+      long delayNanos = Math.min(random.nextLong(world.longestDelayNanos()), RETRANSMIT_NANOS);
       nanos += randomDelay(link.from(), link.to(), delayNanos);
     }
     return OptionalLong.of(nanos);
@@ -331,7 +330,7 @@ public final class SimulatedNetwork {
    * types are hit more often.
    */
   private boolean hits(SimulatorFault fault, Class<?> kind) {
-    double share = world.share(fault);
+    double share = world.rate(fault);
     if (share == 0) {
       return false; // Consumes no random number for a disabled fault.
     }

@@ -86,25 +86,25 @@ public enum SimulatorFault {
       "Isolate two to five leaders in a row, most of them as soon as they are elected.");
 
   /** The faults that affect individual messages. */
-  static final List<SimulatorFault> OF_MESSAGES = List.of(LOSS, REPETITION, DELAY);
+  static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, REPETITION, DELAY);
 
   /** The opt-in faults. A seed never enables them; {@code --with} does. */
   public static final List<SimulatorFault> ASKED_FOR =
       List.of(ABSENCE, STATICS, BLACKOUT, SILENCE, OPERATORS, COUPS);
 
-  private final double most;
+  private final double maxRate;
   private final String word;
   private final String description;
 
-  SimulatorFault(double most, String word, String description) {
-    this.most = most;
+  SimulatorFault(double maxRate, String word, String description) {
+    this.maxRate = maxRate;
     this.word = word;
     this.description = description;
   }
 
   /** Returns the highest rate that a run can have for this fault. */
-  double most() {
-    return most;
+  double maxRate() {
+    return maxRate;
   }
 
   /** Returns the name that {@code --with} and {@code --without} use. */

@@ -26,11 +26,11 @@ public record SimulatorFaultRates(
     Map<SimulatorFault, Double> faults,
     Set<SimulatorFault> aimed) {
 
-  private static final List<SimulatorFault> YOUNGER =
+  private static final List<SimulatorFault> DRAWN_LAST =
       List.of(SimulatorFault.AMBUSH, SimulatorFault.RACE);
 
-  private static final long QUICKEST_HOP_NANOS = 200_000;
-  private static final long QUICKEST_SYNC_NANOS = 100_000;
+  private static final long MIN_HOP_NANOS = 200_000;
+  private static final long MIN_SYNC_NANOS = 100_000;
 
   /** Settings with no background faults. */
   public static final SimulatorFaultRates CALM =
@@ -52,60 +52,61 @@ public record SimulatorFaultRates(
    * the others.
    */
   public static SimulatorFaultRates draw(RandomGenerator random) {
-    long hopNanos = random.nextLong(QUICKEST_HOP_NANOS, Duration.ofMillis(10).toNanos());
+    long hopNanos = random.nextLong(MIN_HOP_NANOS, Duration.ofMillis(10).toNanos());
     long longestDelayNanos =
         random.nextLong(Duration.ofMillis(20).toNanos(), Duration.ofSeconds(3).toNanos());
-    long syncNanos = random.nextLong(QUICKEST_SYNC_NANOS, Duration.ofMillis(30).toNanos());
+    long syncNanos = random.nextLong(MIN_SYNC_NANOS, Duration.ofMillis(30).toNanos());
     Map<SimulatorFault, Double> faults = new EnumMap<>(SimulatorFault.class);
     for (SimulatorFault fault : SimulatorFault.values()) {
-      if (!YOUNGER.contains(fault)
+      if (!DRAWN_LAST.contains(fault)
           && !SimulatorFault.ASKED_FOR.contains(fault)
           && random.nextBoolean()) {
-        faults.put(fault, random.nextDouble(fault.most()));
+        faults.put(fault, random.nextDouble(fault.maxRate()));
       }
     }
     Set<SimulatorFault> aimed = EnumSet.noneOf(SimulatorFault.class);
-    for (SimulatorFault fault : SimulatorFault.OF_MESSAGES) {
+    for (SimulatorFault fault : SimulatorFault.MESSAGE_FAULTS) {
       if (random.nextBoolean()) {
         aimed.add(fault);
       }
     }
-    for (SimulatorFault fault : YOUNGER) { // Chosen last, so that seeds keep their other settings.
+    for (SimulatorFault fault :
+        DRAWN_LAST) { // Chosen last, so that seeds keep their other settings.
       if (random.nextBoolean()) {
-        faults.put(fault, random.nextDouble(fault.most()));
+        faults.put(fault, random.nextDouble(fault.maxRate()));
       }
     }
     return new SimulatorFaultRates(hopNanos, longestDelayNanos, syncNanos, faults, aimed);
   }
 
   /** Returns the rate of {@code fault}, or 0 if it is disabled. */
-  public double share(SimulatorFault fault) {
-    Double share = faults.get(fault); // Hot path: getOrDefault would box the default.
-    return share == null ? 0 : share;
+  public double rate(SimulatorFault fault) {
+    Double rate = faults.get(fault); // Hot path: getOrDefault would box the default.
+    return rate == null ? 0 : rate;
   }
 
   /**
    * Decides at random whether {@code fault} occurs now. Consumes no random number if the fault is
    * disabled.
    */
-  public boolean brings(SimulatorFault fault, RandomGenerator random) {
-    double share = share(fault);
-    return share > 0 && random.nextDouble() < share;
+  public boolean occurs(SimulatorFault fault, RandomGenerator random) {
+    double rate = rate(fault);
+    return rate > 0 && random.nextDouble() < rate;
   }
 
-  /** Returns a copy with the {@code spared} faults disabled and all other rates unchanged. */
-  public SimulatorFaultRates without(Collection<SimulatorFault> spared) {
+  /** Returns a copy with the {@code disabled} faults disabled and all other rates unchanged. */
+  public SimulatorFaultRates without(Collection<SimulatorFault> disabled) {
     Map<SimulatorFault, Double> left = new EnumMap<>(SimulatorFault.class);
     left.putAll(faults);
-    left.keySet().removeAll(spared);
+    left.keySet().removeAll(disabled);
     return new SimulatorFaultRates(hopNanos, longestDelayNanos, syncNanos, left, aimed);
   }
 
-  /** Returns a copy with the {@code asked} faults enabled at their maximum rates. */
-  public SimulatorFaultRates with(Collection<SimulatorFault> asked) {
+  /** Returns a copy with the {@code enabled} faults enabled at their maximum rates. */
+  public SimulatorFaultRates with(Collection<SimulatorFault> enabled) {
     Map<SimulatorFault, Double> all = new EnumMap<>(SimulatorFault.class);
     all.putAll(faults);
-    asked.forEach(fault -> all.put(fault, fault.most()));
+    enabled.forEach(fault -> all.put(fault, fault.maxRate()));
     return new SimulatorFaultRates(hopNanos, longestDelayNanos, syncNanos, all, aimed);
   }
 
@@ -119,7 +120,6 @@ public record SimulatorFaultRates(
    * disk latencies.
    */
   SimulatorFaultRates quickest() {
-    return new SimulatorFaultRates(
-        QUICKEST_HOP_NANOS, 0, QUICKEST_SYNC_NANOS, calm().faults, aimed);
+    return new SimulatorFaultRates(MIN_HOP_NANOS, 0, MIN_SYNC_NANOS, calm().faults, aimed);
   }
 }

@@ -41,7 +41,7 @@ public record Surroundings(
    * Returns an independent random number generator for the component {@code name}, which follows
    * the run's branches.
    */
-  public RandomGenerator chance(String name) {
+  public RandomGenerator randomStream(String name) {
     List<Branch> forked =
         branches.stream().map(branch -> new Branch(branch.at(), branch.seed().fork(name))).toList();
     return Branch.along(scheduler, seed.fork(name).random(), forked);

@@ -28,7 +28,7 @@ final class TargetedFaults {
    * The election timeout divided by this is a short delay: long enough for a few messages, but not
    * for an election.
    */
-  private static final int MOMENTS_IN_TIMEOUT = 20;
+  private static final int SHORT_DELAYS_PER_TIMEOUT = 20;
 
   /** The maximum duration of a fault, in election timeouts. */
   private static final int LONGEST_TIMEOUTS = 4;
@@ -60,7 +60,7 @@ final class TargetedFaults {
    * a coverage point.
    */
   void heard(SimulatedHost host, Object message) {
-    if (host.world().share(SimulatorFault.AMBUSH) > 0
+    if (host.world().rate(SimulatorFault.AMBUSH) > 0
         && messages.of(message.getClass()) == Rarity.MOST) {
       reached(host, message.getClass().getName());
     }
@@ -70,12 +70,12 @@ final class TargetedFaults {
    * Called when a node reaches a coverage point. The rarer the point, the more likely it triggers
    * faults.
    */
-  void reached(SimulatedHost host, String moment) {
-    double share = host.world().share(SimulatorFault.AMBUSH);
+  void reached(SimulatedHost host, String point) {
+    double share = host.world().rate(SimulatorFault.AMBUSH);
     if (share == 0) {
       return;
     }
-    int times = known.merge(moment, 1, Integer::sum);
+    int times = known.merge(point, 1, Integer::sum);
     if (scheduler.nowNanos() >= restEndNanos && random.nextDouble() * Math.sqrt(times) < share) {
       hit(victim(host));
     }
@@ -113,7 +113,7 @@ final class TargetedFaults {
       if (sleeps) {
         // On resuming, it receives the replies to its last messages, but nothing newer.
         host.holdBack(true);
-        after(random.nextLong(electionNanos / MOMENTS_IN_TIMEOUT), cut);
+        after(random.nextLong(electionNanos / SHORT_DELAYS_PER_TIMEOUT), cut);
       } else {
         cut.run();
       }
@@ -136,7 +136,7 @@ final class TargetedFaults {
           begin(joinedNanos),
           () -> {
             if (host.condition() == NodeCondition.RUNNING) {
-              host.flicker();
+              host.powerCycle();
             }
           });
     }
@@ -148,7 +148,7 @@ final class TargetedFaults {
    */
   private long begin(long joinedNanos) {
     if (joinedNanos > 0 && random.nextBoolean()) {
-      return joinedNanos + random.nextLong(electionNanos / MOMENTS_IN_TIMEOUT);
+      return joinedNanos + random.nextLong(electionNanos / SHORT_DELAYS_PER_TIMEOUT);
     }
     return random.nextBoolean() ? 0 : random.nextLong(electionNanos);
   }
@@ -162,7 +162,7 @@ final class TargetedFaults {
     Optional<SimulatedHost> next =
         cluster.hosts().stream().filter(host -> host != first && host.leads()).findFirst();
     if (next.isEmpty() && scheduler.nowNanos() < deadlineNanos) {
-      after(electionNanos / MOMENTS_IN_TIMEOUT, () -> relieve(first, asleep, deadlineNanos));
+      after(electionNanos / SHORT_DELAYS_PER_TIMEOUT, () -> relieve(first, asleep, deadlineNanos));
       return;
     }
     after(

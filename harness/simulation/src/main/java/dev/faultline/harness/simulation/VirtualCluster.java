@@ -258,7 +258,7 @@ public abstract class VirtualCluster implements ManagedCluster {
   @Override
   public final CompletionStage<Void> setClock(String name, ClockState state) {
     return perform(
-        "set the clock of " + name, () -> node(name).clock().become(state, scheduler.nowNanos()));
+        "set the clock of " + name, () -> node(name).clock().setState(state, scheduler.nowNanos()));
   }
 
   @Override

@@ -30,7 +30,7 @@ class SimulatedClockTest {
               Duration.ofNanos(random.nextBoolean() ? 0 : random.nextInt(100)),
               random.nextBoolean() ? 1 : random.nextDouble(0.1, 4));
       SimulatedClock clock = new SimulatedClock(SimulatorFaultRates.CALM, random);
-      clock.become(fault, 50);
+      clock.setState(fault, 50);
       long now = random.nextInt(50, 200);
       long wall = random.nextInt(600);
       long first = now;

@@ -40,7 +40,7 @@ class SimulatorFaultRatesTest {
     List<SimulatorFaultRates> worlds =
         Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
     for (SimulatorFault fault : SimulatorFault.values()) {
-      long count = worlds.stream().filter(world -> world.share(fault) > 0).count();
+      long count = worlds.stream().filter(world -> world.rate(fault) > 0).count();
       if (SimulatorFault.ASKED_FOR.contains(fault)) {
         assertThat(count).isZero();
       } else {
@@ -52,7 +52,7 @@ class SimulatorFaultRatesTest {
   @Test
   void withAddsToTheExistingFaults() {
     SimulatorFaultRates more = BAD.with(List.of(SimulatorFault.BLACKOUT));
-    assertThat(more.share(SimulatorFault.BLACKOUT)).isPositive();
+    assertThat(more.rate(SimulatorFault.BLACKOUT)).isPositive();
     assertThat(more.without(List.of(SimulatorFault.BLACKOUT))).isEqualTo(BAD);
   }
 
@@ -61,7 +61,7 @@ class SimulatorFaultRatesTest {
     RandomGenerator random = new SplittableRandom(1);
     List<SimulatorFaultRates> worlds =
         Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
-    for (SimulatorFault fault : SimulatorFault.OF_MESSAGES) {
+    for (SimulatorFault fault : SimulatorFault.MESSAGE_FAULTS) {
       assertThat(worlds.stream().filter(world -> world.aimed().contains(fault)).count())
           .isBetween(400L, 600L);
     }

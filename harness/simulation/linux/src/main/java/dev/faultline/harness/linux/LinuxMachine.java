@@ -95,7 +95,7 @@ final class LinuxMachine implements NodeMachine {
             setup.folder(),
             surroundings.seed().fork("disk of " + setup.node()).random(),
             surroundings.settings().calm(),
-            surroundings.breaksDisks() || surroundings.settings().share(SimulatorFault.FLICKER) > 0,
+            surroundings.breaksDisks() || surroundings.settings().rate(SimulatorFault.FLICKER) > 0,
             setup.powerFails());
     disk.trace(setup.node(), surroundings, surroundings.scheduler()::nowNanos);
   }
@@ -254,7 +254,7 @@ final class LinuxMachine implements NodeMachine {
   }
 
   @Override
-  public void become(SimulatorFaultRates settings) {
+  public void setFaultRates(SimulatorFaultRates settings) {
     try {
       disk.applySettings(settings);
     } catch (IOException e) {

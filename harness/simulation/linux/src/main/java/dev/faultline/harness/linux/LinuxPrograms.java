@@ -71,7 +71,7 @@ public final class LinuxPrograms implements NodePrograms {
     }
 
     @Override
-    public NodeMachine beside(NodeMachine.Setup setup, int number)
+    public NodeMachine commandMachine(NodeMachine.Setup setup, int number)
         throws EnvironmentException, IOException {
       if (!directories.containsKey(setup.node())) { // Test commands pass state on through /tmp.
         createDirectories(setup);
@@ -102,7 +102,7 @@ public final class LinuxPrograms implements NodePrograms {
     private NodeMachine machine(NodeMachine.Setup setup, int slot, int incarnations)
         throws EnvironmentException, IOException {
       ProgramFile program = ProgramFile.of(setup.launch());
-      Path beside = setup.folder().resolveSibling("");
+      Path parent = setup.folder().resolveSibling("");
       LinuxMachine created =
           new LinuxMachine(
               setup,
@@ -113,7 +113,7 @@ public final class LinuxPrograms implements NodePrograms {
               program,
               installed -> view(setup, installed),
               knownProbes.computeIfAbsent(setup.node(), _ -> new LinkedHashSet<>()),
-              () -> world(beside));
+              () -> world(parent));
       machines.add(created);
       return created;
     }
@@ -128,7 +128,7 @@ public final class LinuxPrograms implements NodePrograms {
             Syscalls.createWorld(
                 surroundings.scheduler(),
                 network,
-                surroundings.chance("programs"),
+                surroundings.randomStream("programs"),
                 surroundings.watch(),
                 folder);
         world = present;

@@ -76,11 +76,11 @@ record ProgramFile(List<String> command, List<String> environment) {
   List<Path> code() {
     List<Path> code = new ArrayList<>(List.of(Path.of(command.getFirst())));
     String previous = "";
-    for (String word : Stream.concat(command.stream(), environment.stream()).toList()) {
+    for (String argument : Stream.concat(command.stream(), environment.stream()).toList()) {
       boolean isSearchPath =
-          word.matches("\\w*PATH=.*") || previous.matches("-cp|-classpath|--class-path");
-      previous = word;
-      for (String part : word.split("[=:,]", -1)) {
+          argument.matches("\\w*PATH=.*") || previous.matches("-cp|-classpath|--class-path");
+      previous = argument;
+      for (String part : argument.split("[=:,]", -1)) {
         File file = new File(part.replaceFirst("/\\*$", ""));
         boolean isCode =
             isSearchPath
@@ -97,7 +97,7 @@ record ProgramFile(List<String> command, List<String> environment) {
   /** Returns the existing files that arguments of the command name by an absolute path. */
   List<Path> namedFiles() {
     return command.stream()
-        .flatMap(word -> Stream.of(word.split("[=:,]", -1)))
+        .flatMap(argument -> Stream.of(argument.split("[=:,]", -1)))
         .map(File::new)
         .filter(file -> file.isAbsolute() && file.exists())
         .map(File::toPath)

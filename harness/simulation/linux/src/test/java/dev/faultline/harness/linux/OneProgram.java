@@ -124,7 +124,7 @@ record OneProgram(String output, int status, Duration time, @Nullable String pos
     SimulatedClock clock =
         new SimulatedClock(SimulatorFaultRates.CALM, chance.fork("clock").random());
     options.clockFaults.forEach(
-        (time, state) -> scheduler.at(time.toNanos(), () -> clock.become(state, time.toNanos())));
+        (time, state) -> scheduler.at(time.toNanos(), () -> clock.setState(state, time.toNanos())));
     LinuxDisk disk =
         new LinuxDisk(
             folder, chance.fork("disk").random(), SimulatorFaultRates.CALM, true, () -> {});

@@ -87,7 +87,7 @@ final class Ballots {
   }
 
   private void hold(
-      Promise promise,
+      Promise invariant,
       Map<Candidacy, SortedMap<String, NodeEvent>> supporters,
       Candidacy candidacy,
       Configuration members,
@@ -97,7 +97,7 @@ final class Ballots {
     all.removeIf(node -> !members.voters().contains(new NodeId(node)));
     if (all.size() < members.quorum()) {
       throw new InvariantViolationException(
-          promise,
+          invariant,
           "%s %s term %d with the support of %s"
               .formatted(candidacy.candidate(), does, candidacy.term(), all),
           About.NOTHING.withNodes(candidacy.candidate()).withTerms(candidacy.term()),

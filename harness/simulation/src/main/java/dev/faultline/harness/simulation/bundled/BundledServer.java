@@ -217,12 +217,12 @@ abstract class BundledServer extends EtcdServer {
 
   @Override
   public Launch container(NodeAddresses node, SystemOptions options) {
-    List<String> words = new ArrayList<>();
+    List<String> argv = new ArrayList<>();
     if (options.image().isEmpty()) {
-      words.add(SETTABLE_CLOCK);
+      argv.add(SETTABLE_CLOCK);
     }
-    words.addAll(arguments(node, options));
-    return Launch.of(words);
+    argv.addAll(arguments(node, options));
+    return Launch.of(argv);
   }
 
   @Override
@@ -231,34 +231,34 @@ abstract class BundledServer extends EtcdServer {
   }
 
   private List<String> arguments(NodeAddresses node, SystemOptions options) {
-    List<String> words = new ArrayList<>();
-    option(words, "--name", node.node());
-    option(words, "--data-dir", node.dataDirectory());
-    option(words, "--listen-client", NodeAddresses.text(node.client()));
-    option(words, "--listen-peer", NodeAddresses.text(node.peer()));
-    option(words, "--listen-metrics", NodeAddresses.text(node.metrics()));
-    option(words, "--initial-cluster", initialCluster(node.peers()));
+    List<String> argv = new ArrayList<>();
+    option(argv, "--name", node.node());
+    option(argv, "--data-dir", node.dataDirectory());
+    option(argv, "--listen-client", NodeAddresses.text(node.client()));
+    option(argv, "--listen-peer", NodeAddresses.text(node.peer()));
+    option(argv, "--listen-metrics", NodeAddresses.text(node.metrics()));
+    option(argv, "--initial-cluster", initialCluster(node.peers()));
     if (!node.joins().isEmpty()) {
-      option(words, "--initial-cluster-state", "existing");
+      option(argv, "--initial-cluster-state", "existing");
     }
     option(
-        words,
+        argv,
         "--client-addresses",
         node.node() + "=" + NodeAddresses.text(node.advertisedClient()));
     if (protocol != ServerProtocol.RAFT) { // Earlier versions have only Raft, and lack this option.
-      option(words, "--protocol", protocol.toString());
+      option(argv, "--protocol", protocol.toString());
     }
-    option(words, "--heartbeat-interval", Long.toString(options.heartbeat().toMillis()));
-    option(words, "--election-timeout", Long.toString(options.electionTimeout().toMillis()));
-    options.deviation().ifPresent(deviation -> option(words, "--deviation", deviation));
-    node.tls().ifPresent(files -> words.addAll(tlsArguments(files)));
-    words.addAll(options.arguments());
-    return words;
+    option(argv, "--heartbeat-interval", Long.toString(options.heartbeat().toMillis()));
+    option(argv, "--election-timeout", Long.toString(options.electionTimeout().toMillis()));
+    options.deviation().ifPresent(deviation -> option(argv, "--deviation", deviation));
+    node.tls().ifPresent(files -> argv.addAll(tlsArguments(files)));
+    argv.addAll(options.arguments());
+    return argv;
   }
 
-  private static void option(List<String> words, String name, String value) {
-    words.add(name);
-    words.add(value);
+  private static void option(List<String> argv, String name, String value) {
+    argv.add(name);
+    argv.add(value);
   }
 
   @Override

@@ -103,9 +103,9 @@ class BundledSystem extends BundledServer implements SimulatedSystem {
   public List<String> moments() {
     return switch (protocol) {
       case RAFT ->
-          Arrays.stream(RaftCoveragePoints.Moment.values()).map(moment -> moment.text).toList();
+          Arrays.stream(RaftCoveragePoints.Point.values()).map(point -> point.text).toList();
       case PAXOS ->
-          Arrays.stream(PaxosCoveragePoints.Moment.values()).map(moment -> moment.text).toList();
+          Arrays.stream(PaxosCoveragePoints.Point.values()).map(point -> point.text).toList();
     };
   }
 

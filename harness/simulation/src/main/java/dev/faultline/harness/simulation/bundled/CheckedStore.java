@@ -46,7 +46,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
 
     @Override
     public String toString() {
-      return (command.isEmpty() ? "nothing" : LogEntry.words(command.toByteArray()))
+      return (command.isEmpty() ? "nothing" : LogEntry.describe(command.toByteArray()))
           + " in term "
           + term;
     }
@@ -57,7 +57,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
   private final WatchedIncarnation life;
   private final ComparedStores others;
   private long appliedIndex;
-  private long nextLookNanos = Long.MIN_VALUE;
+  private long nextCheckNanos = Long.MIN_VALUE;
 
   /**
    * The number of entries after which a snapshot is due, provided that they are as large as the
@@ -218,18 +218,21 @@ final class CheckedStore implements StateMachine<CommandResult> {
     for (byte[] command : due) {
       if (Command.decode(command) instanceof Command.LeaseExpiry(long lease, long unused)) {
         life.emit((nanos, self) -> new IncarnationEvent.ProposedEnd(nanos, self, lease));
-        nextLookNanos = nowNanos + OVERDUE_NANOS;
+        nextCheckNanos = nowNanos + OVERDUE_NANOS;
       }
     }
-    if (nowNanos >= nextLookNanos) {
-      nextLookNanos = nowNanos + OVERDUE_NANOS;
+    if (nowNanos >= nextCheckNanos) {
+      nextCheckNanos = nowNanos + OVERDUE_NANOS;
       Map.Entry<Long, Long> seconds = store.leastLeaseSeconds().orElse(null);
       if (seconds != null && seconds.getValue() < 0 && status.get().role() == Role.LEADER) {
         throw new InvariantViolationException(
             ServerInvariant.LEASES_END,
             "%s leads and does not revoke lease %d, which expired %d s ago; it %s"
                 .formatted(
-                    machine.node(), seconds.getKey(), -seconds.getValue(), nextLook(nowNanos)),
+                    machine.node(),
+                    seconds.getKey(),
+                    -seconds.getValue(),
+                    describeNextExpiryCheck(nowNanos)),
             About.NOTHING.withNodes(machine.node()));
       }
     }
@@ -264,7 +267,7 @@ final class CheckedStore implements StateMachine<CommandResult> {
     }
   }
 
-  private String nextLook(long nowNanos) {
+  private String describeNextExpiryCheck(long nowNanos) {
     long nextNanos = store.nextDeadlineNanos();
     return nextNanos == Long.MAX_VALUE
         ? "has not scheduled another check of its leases"

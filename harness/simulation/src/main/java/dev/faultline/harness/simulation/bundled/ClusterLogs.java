@@ -18,12 +18,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClusterLogs {
 
-  private record Place(long index, long term) {}
+  private record LogPosition(long index, long term) {}
 
   private record Answer(long index, long hash) {}
 
   private final Map<String, LogCopy> copies = new TreeMap<>();
-  private final Map<Place, Long> hashes = new HashMap<>(); // Never iterated.
+  private final Map<LogPosition, Long> hashes = new HashMap<>(); // Never iterated.
 
   /**
    * The hash most recently logged at each index, or 0. It is a fast path, since the next node
@@ -75,15 +75,15 @@ final class ClusterLogs {
 
   /** Records an entry that {@code node} has appended, and checks the Log Matching property. */
   void logged(String node, long index, long term, long hash) {
-    int place = (int) index;
-    if (place >= latestHashes.length) {
-      latestHashes = Arrays.copyOf(latestHashes, 2 * place);
+    int offset = (int) index;
+    if (offset >= latestHashes.length) {
+      latestHashes = Arrays.copyOf(latestHashes, 2 * offset);
     }
-    if (latestHashes[place] == hash) {
+    if (latestHashes[offset] == hash) {
       return;
     }
-    latestHashes[place] = hash;
-    Long known = hashes.putIfAbsent(new Place(index, term), hash);
+    latestHashes[offset] = hash;
+    Long known = hashes.putIfAbsent(new LogPosition(index, term), hash);
     if (known != null && known != hash) {
       throw new InvariantViolationException(
           ServerInvariant.LOG_MATCHING,

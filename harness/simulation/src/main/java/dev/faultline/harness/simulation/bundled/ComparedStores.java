@@ -37,9 +37,9 @@ final class ComparedStores {
    * @param values the same information in machine-readable form; JSON null for a key without a
    *     value, and for a lease
    */
-  private record Fact(String about, String words, Map<String, Json> values) {
-    Fact(String about, String words, KeyValue held) {
-      this(about, words, values(held));
+  private record Fact(String about, String description, Map<String, Json> values) {
+    Fact(String about, String description, KeyValue held) {
+      this(about, description, values(held));
     }
 
     private static Map<String, Json> values(KeyValue held) {
@@ -54,7 +54,7 @@ final class ComparedStores {
   }
 
   /** A difference between two stores, as text and in machine-readable form. */
-  private record Difference(String words, Map<String, Json> values) {}
+  private record Difference(String description, Map<String, Json> values) {}
 
   /** The first store seen at each log index, by the invariant that is checked. */
   private final TreeMap<Long, Map<Promise, Store>> first = new TreeMap<>();
@@ -64,10 +64,10 @@ final class ComparedStores {
    *
    * @param hash a hash of all the state that must be equal
    */
-  void hold(SimulatedMachine machine, Promise promise, long index, KvStateMachine of, long hash) {
+  void hold(SimulatedMachine machine, Promise invariant, long index, KvStateMachine of, long hash) {
     Store store = new Store(machine.node(), of.snapshot(), of.leaseIds(), hash);
     Store other =
-        first.computeIfAbsent(index, unused -> new HashMap<>()).putIfAbsent(promise, store);
+        first.computeIfAbsent(index, unused -> new HashMap<>()).putIfAbsent(invariant, store);
     if (first.size() > MOST) {
       first.pollFirstEntry();
     }
@@ -83,11 +83,11 @@ final class ComparedStores {
               .or(() -> difference(store, earlier, oldest))
               .orElse(new Difference("the same contents are represented differently", Map.of()));
       throw new InvariantViolationException(
-          promise,
-          "after entry %d %s".formatted(index, difference.words()),
+          invariant,
+          "after entry %d %s".formatted(index, difference.description()),
           About.NOTHING.withNodes(other.node(), store.node()).withValues(difference.values()));
     }
-    machine.hold(promise, new WatchedIncarnation.Numbered("entry", index), hash);
+    machine.hold(invariant, new WatchedIncarnation.Numbered("entry", index), hash);
   }
 
   /**
@@ -109,7 +109,12 @@ final class ComparedStores {
           values.putAll(instead.values());
           return new Difference(
               "%s %s at %s, and %s at %s"
-                  .formatted(fact.about(), fact.words(), one.node(), instead.words(), other.node()),
+                  .formatted(
+                      fact.about(),
+                      fact.description(),
+                      one.node(),
+                      instead.description(),
+                      other.node()),
               values);
         });
   }
@@ -137,7 +142,7 @@ final class ComparedStores {
           facts.add(
               new Fact(
                   "revision " + change.revision(),
-                  words(change),
+                  describe(change),
                   change.isDeletion() && change.before() != null
                       ? change.before().toBuilder().clearValue().build()
                       : change.now())));
@@ -149,15 +154,16 @@ final class ComparedStores {
             facts.add(new Fact("lease " + lease, "is there", Map.of("lease " + lease, Json.NULL))));
     for (Change change : contents.changesFrom(oldest)) {
       if (change.revision() == oldest) { // The keys' previous values have been compacted.
-        String words = words(new Change(change.now(), null, null));
+        String description = describe(new Change(change.now(), null, null));
         facts.add(
-            new Fact("revision " + oldest + ", the oldest that is kept,", words, change.now()));
+            new Fact(
+                "revision " + oldest + ", the oldest that is kept,", description, change.now()));
       }
     }
     return facts;
   }
 
-  private static String words(Change change) {
+  private static String describe(Change change) {
     String key = change.now().getKey().toStringUtf8();
     KeyValue before = change.before();
     return !change.isDeletion()

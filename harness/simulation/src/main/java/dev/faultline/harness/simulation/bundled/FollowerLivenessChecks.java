@@ -155,7 +155,7 @@ final class FollowerLivenessChecks {
                   LogEnd.of(request),
                   members.voters().contains(new NodeId(node))
                       ? ""
-                      : "; its membership is " + LogEntry.words(members.members())),
+                      : "; its membership is " + LogEntry.describe(members.members())),
           About.NOTHING.withNodes(node, candidate.name()).withTerms(request.term()));
     }
   }

@@ -66,7 +66,7 @@ public record LogEntry(
   }
 
   /** Returns a short description of a command. */
-  static String words(byte[] command) {
+  static String describe(byte[] command) {
     Write write = Write.of(command);
     return write == null ? Command.decode(command).getClass().getSimpleName() : write.toString();
   }
@@ -78,7 +78,7 @@ public record LogEntry(
   }
 
   /** Returns the members' names, with non-voters marked. */
-  static String words(Collection<Configuration.Member> members) {
+  static String describe(Collection<Configuration.Member> members) {
     return members.stream()
         .map(member ->
             member.node().name() + (member.standing() == Standing.VOTER ? "" : " without a vote"))
@@ -96,7 +96,7 @@ public record LogEntry(
         case Command.LeaseExpiry(long id, var unused) -> new Write("lease " + id, null);
         case Command.Txn(TxnRequest request) -> of(request);
         case Command.ChangeMembers(MemberChange change) when !change.outcome().isEmpty() ->
-            new Write(MEMBERS, words(change.outcome()));
+            new Write(MEMBERS, describe(change.outcome()));
         case Command.Compact(var request) ->
             new Write(OLDEST_REVISION, Long.toString(request.getRevision()));
         default -> null;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PaxosCluster {
 
-  private record Place(long slot, long number) {}
+  private record SlotBallot(long slot, long number) {}
 
   /**
    * Identifies a value by the number under which it was first proposed and by the client's
@@ -49,7 +49,7 @@ final class PaxosCluster {
 
   private record Chosen(long number, Value value) {}
 
-  private final Map<Place, Set<String>> acceptors = new HashMap<>();
+  private final Map<SlotBallot, Set<String>> acceptors = new HashMap<>();
   private final Map<Long, Chosen> chosen = new HashMap<>();
 
   /** The highest slot proposed under each proposal number. */
@@ -158,7 +158,8 @@ final class PaxosCluster {
   void accepted(String node, Proposal<Entry> proposal, int majority) {
     long slot = proposal.value().index();
     Set<String> all =
-        acceptors.computeIfAbsent(new Place(slot, proposal.number()), unused -> new HashSet<>());
+        acceptors.computeIfAbsent(
+            new SlotBallot(slot, proposal.number()), unused -> new HashSet<>());
     all.add(node);
     if (all.size() >= majority) {
       choose(slot, new Chosen(proposal.number(), Value.of(proposal.value())));

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class PaxosCoveragePoints {
 
   /** The coverage points. */
-  enum Moment {
+  enum Point {
     PROMISE_WANTED_BY_TWO(
         "two proposers asked a node for promises, the second with a higher number"),
     PROMISE_WANTED_AFTER_RESTART(
@@ -45,12 +45,12 @@ final class PaxosCoveragePoints {
     /** The description shown to users. */
     final String text;
 
-    Moment(String text) {
+    Point(String text) {
       this.text = text;
     }
   }
 
-  private final Consumer<Moment> reached;
+  private final Consumer<Point> reached;
 
   /** The highest proposal number that an earlier incarnation knew. */
   private final long firstTerm;
@@ -64,9 +64,9 @@ final class PaxosCoveragePoints {
    */
   private final Map<Long, Proposal<Entry>> found = new HashMap<>();
 
-  private long askedNumber;
+  private long preparedNumber;
 
-  PaxosCoveragePoints(long firstTerm, Consumer<Moment> reached) {
+  PaxosCoveragePoints(long firstTerm, Consumer<Point> reached) {
     this.firstTerm = firstTerm;
     this.reached = reached;
   }
@@ -86,9 +86,9 @@ final class PaxosCoveragePoints {
     step.effects().forEach(effect -> done(effect, step.after().commitIndex()));
   }
 
-  private void report(Moment moment, boolean holds) {
+  private void report(Point point, boolean holds) {
     if (holds) {
-      reached.accept(moment);
+      reached.accept(point);
     }
   }
 
@@ -96,36 +96,35 @@ final class PaxosCoveragePoints {
     switch (message) {
       case MultiPaxosMessage.Prepare prepare -> {
         report(
-            Moment.PROMISE_WANTED_BY_TWO,
+            Point.PROMISE_WANTED_BY_TWO,
             latestPrepare != null
                 && !from.equals(latestProposer)
                 && prepare.number() > latestPrepare.number());
-        report(Moment.PROMISE_WANTED_AFTER_RESTART, prepare.number() < firstTerm);
+        report(Point.PROMISE_WANTED_AFTER_RESTART, prepare.number() < firstTerm);
         latestPrepare = prepare;
         latestProposer = from;
       }
       case MultiPaxosMessage.Promise promise -> promise.accepted().forEach(this::found);
       case MultiPaxosMessage.Learnt learnt ->
           report(
-              Moment.PROPOSER_BEHIND,
-              status.role() == Role.CANDIDATE && !learnt.chosen().isEmpty());
+              Point.PROPOSER_BEHIND, status.role() == Role.CANDIDATE && !learnt.chosen().isEmpty());
       default -> {}
     }
   }
 
   private void found(Proposal<Entry> proposal) {
-    report(Moment.UNFINISHED_FOUND, true);
+    report(Point.UNFINISHED_FOUND, true);
     Proposal<Entry> other = found.put(proposal.value().index(), proposal);
     report(
-        Moment.UNFINISHED_DIFFER, other != null && other.value().term() != proposal.value().term());
+        Point.UNFINISHED_DIFFER, other != null && other.value().term() != proposal.value().term());
   }
 
   private void changed(ConsensusStatus before, ConsensusStatus status) {
     if (before.role() == Role.LEADER && status.role() != Role.LEADER) {
-      report(Moment.NUMBER_RAISED, status.role() == Role.CANDIDATE);
+      report(Point.NUMBER_RAISED, status.role() == Role.CANDIDATE);
       report(
-          Moment.PROPOSER_DEPOSED, status.term() > before.term() && status.role() == Role.FOLLOWER);
-      report(Moment.PROPOSER_ALONE, status.term() == before.term());
+          Point.PROPOSER_DEPOSED, status.term() > before.term() && status.role() == Role.FOLLOWER);
+      report(Point.PROPOSER_ALONE, status.term() == before.term());
     }
   }
 
@@ -133,34 +132,34 @@ final class PaxosCoveragePoints {
     switch (effect) {
       case Effect.Send(var unused, Message message) ->
           sent((MultiPaxosMessage) message, commitIndex);
-      case Effect.Apply(var unused, boolean duplicate) -> report(Moment.CHOSEN_TWICE, duplicate);
-      case Effect.Persist persist -> report(Moment.SNAPSHOT_TAKEN, persist.snapshot() != null);
+      case Effect.Apply(var unused, boolean duplicate) -> report(Point.CHOSEN_TWICE, duplicate);
+      case Effect.Persist persist -> report(Point.SNAPSHOT_TAKEN, persist.snapshot() != null);
       default -> {}
     }
   }
 
   private void sent(MultiPaxosMessage message, long commitIndex) {
     switch (message) {
-      case MultiPaxosMessage.Prepare prepare when prepare.number() != askedNumber -> {
-        askedNumber = prepare.number();
+      case MultiPaxosMessage.Prepare prepare when prepare.number() != preparedNumber -> {
+        preparedNumber = prepare.number();
         found.clear();
       }
       case MultiPaxosMessage.Refused refused ->
           report(
               latestPrepare != null && latestPrepare.number() == refused.number()
-                  ? Moment.PREPARE_REFUSED
-                  : Moment.ACCEPT_REFUSED,
+                  ? Point.PREPARE_REFUSED
+                  : Point.ACCEPT_REFUSED,
               true);
       case MultiPaxosMessage.Accept accept ->
           report(
-              Moment.GAP_FILLED,
+              Point.GAP_FILLED,
               accept.entries().stream()
                   .anyMatch(entry ->
                       entry.payload() instanceof Payload.NoOp
                           && entry.index() > 1 // The first no-op only opens a new cluster's log.
                           && entry.term() == accept.number()));
       case MultiPaxosMessage.ReadResponse response ->
-          report(Moment.READ_OF_UNFINISHED, response.slot() > commitIndex);
+          report(Point.READ_OF_UNFINISHED, response.slot() > commitIndex);
       default -> {}
     }
   }

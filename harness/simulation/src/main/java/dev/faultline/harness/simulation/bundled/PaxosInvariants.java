@@ -29,7 +29,7 @@ final class PaxosInvariants extends WatchedIncarnation {
   private final PaxosCluster cluster;
   private Written latest = new Written(PaxosState.INITIAL, 0);
   private Written durable = latest;
-  private PaxosCoveragePoints moments = new PaxosCoveragePoints(0, unused -> {});
+  private PaxosCoveragePoints coveragePoints = new PaxosCoveragePoints(0, unused -> {});
   private long lastTerm;
 
   PaxosInvariants(SimulatedMachine machine) {
@@ -52,22 +52,22 @@ final class PaxosInvariants extends WatchedIncarnation {
       throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
           "%s starts with %s, although it had %s on its disk"
-              .formatted(node, words(latest), words(before)),
+              .formatted(node, describe(latest), describe(before)),
           About.NOTHING
               .withNodes(node)
               .withTerms(latest.state().promised(), before.state().promised()),
           cluster.promises(latest.state().promised(), before.state().promised()));
     }
     boot.log().forEach(this::learnt);
-    moments =
-        new PaxosCoveragePoints(latest.state().term(), moment -> machine.reached(moment.text));
+    coveragePoints =
+        new PaxosCoveragePoints(latest.state().term(), point -> machine.reached(point.text));
   }
 
   private static long lastSlot(List<Entry> entries, long before) {
     return entries.isEmpty() ? before : entries.getLast().index();
   }
 
-  private static String words(Written written) {
+  private static String describe(Written written) {
     return "promise %d, %d slots learnt and %d more accepted"
         .formatted(
             written.state().promised(), written.lastSlot(), written.state().accepted().size());
@@ -95,12 +95,12 @@ final class PaxosInvariants extends WatchedIncarnation {
 
   @Override
   void takes(List<Input> inputs, ConsensusStatus status) {
-    moments.takes(inputs, status);
+    coveragePoints.takes(inputs, status);
   }
 
   @Override
   void stepped(Step step) {
-    moments.stepped(step);
+    coveragePoints.stepped(step);
     for (Effect effect : step.effects()) {
       switch (effect) {
         case Effect.Persist persist -> written(persist);
@@ -137,11 +137,12 @@ final class PaxosInvariants extends WatchedIncarnation {
   void sent(NodeId to, Message message) {
     switch (message) {
       case MultiPaxosMessage.Prepare prepare -> {
-        PaxosEvent.Asked asks =
+        PaxosEvent.Asked prepareEvent =
             new PaxosEvent.Asked(machine.worldNanos(), node, prepare.number(), prepare.firstSlot());
-        machine.report(() -> asks);
+        machine.report(() -> prepareEvent);
         proposes(prepare.number());
-        promises(prepare.number(), asks); // A prepare request is also a promise by its sender.
+        promises(
+            prepare.number(), prepareEvent); // A prepare request is also a promise by its sender.
       }
       case MultiPaxosMessage.Promise promise -> {
         PaxosEvent.Promised promises =
@@ -184,7 +185,7 @@ final class PaxosInvariants extends WatchedIncarnation {
     if (durable.state().promised() < number) {
       throw new InvariantViolationException(
           ServerInvariant.STABLE_STORAGE,
-          "%s promises %d, and has %s on its disk".formatted(node, number, words(durable)),
+          "%s promises %d, and has %s on its disk".formatted(node, number, describe(durable)),
           About.NOTHING.withNodes(node).withTerms(number, durable.state().promised()),
           List.of(promise));
     }
@@ -202,7 +203,7 @@ final class PaxosInvariants extends WatchedIncarnation {
         throw new InvariantViolationException(
             ServerInvariant.STABLE_STORAGE,
             "%s accepts in slot %d under %d, and has %s on its disk"
-                .formatted(node, slot, answer.number(), words(durable)),
+                .formatted(node, slot, answer.number(), describe(durable)),
             About.NOTHING
                 .withNodes(node)
                 .withTerms(answer.number(), durable.state().promised())

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 final class RaftCoveragePoints {
 
   /** The coverage points. */
-  enum Moment {
+  enum Point {
     VOTE_WANTED_TWICE("two candidates of one term asked a node for its vote"),
     VOTE_WANTED_AFTER_RESTART("a node was asked for its vote in the term that it came back with"),
     OLD_LOG_REFUSED("a candidate was refused a vote because its log was old"),
@@ -47,7 +47,7 @@ final class RaftCoveragePoints {
     ENTRIES_OVERWRITTEN("a follower's entries were overwritten"),
     COMMIT_BEYOND_REQUEST("a follower heard of commits among entries that were not checked yet"),
     OLD_TERM_COMMITTED("a leader committed entries of an earlier one"),
-    SECOND_LEADER_ASKED("a proposal was sent to a second leader"),
+    PROPOSED_TO_SECOND_LEADER("a proposal was sent to a second leader"),
     COMMITTED_TWICE("a proposal was committed twice"),
     READ_BEFORE_COMMIT("a new leader was asked to read before it had committed anything"),
     BEGAN_WITH_SNAPSHOT("a node came back with a snapshot"),
@@ -59,12 +59,12 @@ final class RaftCoveragePoints {
     /** The description shown to users. */
     final String text;
 
-    Moment(String text) {
+    Point(String text) {
       this.text = text;
     }
   }
 
-  private final Consumer<Moment> reached;
+  private final Consumer<Point> reached;
   private final LogCopy log;
   private final boolean cameBack;
   private final long firstTerm;
@@ -73,9 +73,9 @@ final class RaftCoveragePoints {
   private final Map<NodeId, RaftMessage.VoteRequest> candidates = new HashMap<>();
 
   /** The leader to which each of this node's proposals was last forwarded, by sequence number. */
-  private final TreeMap<Long, NodeId> askedLeaders = new TreeMap<>();
+  private final TreeMap<Long, NodeId> proposalLeaders = new TreeMap<>();
 
-  private long readsUnderWay;
+  private long readsInFlight;
 
   /** The index of the first entry of the term in which this node is, or last was, leader. */
   private long termBegins;
@@ -88,20 +88,20 @@ final class RaftCoveragePoints {
    * @param log the node's log, which must reflect the state before each observed step
    * @param before the previous incarnation's log
    */
-  RaftCoveragePoints(BootState boot, LogCopy log, LogCopy before, Consumer<Moment> reached) {
+  RaftCoveragePoints(BootState boot, LogCopy log, LogCopy before, Consumer<Point> reached) {
     this.reached = reached;
     this.log = log;
     cameBack = boot.incarnation() > 1;
     firstTerm = boot.state().term();
     hasSnapshot = boot.snapshot() != null;
-    report(Moment.BEGAN_WITH_SNAPSHOT, hasSnapshot);
-    report(Moment.CRASHED_WRITING_SNAPSHOT, before.writesSnapshot());
-    report(Moment.ENTRIES_LOST, log.lastIndex() < before.lastIndex());
+    report(Point.BEGAN_WITH_SNAPSHOT, hasSnapshot);
+    report(Point.CRASHED_WRITING_SNAPSHOT, before.writesSnapshot());
+    report(Point.ENTRIES_LOST, log.lastIndex() < before.lastIndex());
   }
 
-  private void report(Moment moment, boolean holds) {
+  private void report(Point point, boolean holds) {
     if (holds) {
-      reached.accept(moment);
+      reached.accept(point);
     }
   }
 
@@ -112,12 +112,12 @@ final class RaftCoveragePoints {
         case Input.Receive(NodeId from, Message message) ->
             heard(from, (RaftMessage) message, status);
         case Input.Read unused -> {
-          readsUnderWay++;
+          readsInFlight++;
           readWanted(status);
         }
         case Input.Compact unused -> hasSnapshot = true;
         case Input.SnapshotReceived(Snapshot snapshot) ->
-            report(Moment.SNAPSHOT_LATE, snapshot.index() <= status.commitIndex());
+            report(Point.SNAPSHOT_LATE, snapshot.index() <= status.commitIndex());
         default -> {}
       }
     }
@@ -129,13 +129,13 @@ final class RaftCoveragePoints {
           voteWanted(from, request, status);
       case RaftMessage.VoteResponse answer ->
           report(
-              Moment.LATE_VOTE,
+              Point.LATE_VOTE,
               answer.granted() && !answer.preVote() && answer.term() < status.term());
       case RaftMessage.AppendRequest request -> {
         long end = request.prevLogIndex() + request.entries().size();
-        report(Moment.OLD_LEADER_HEARD, request.term() < status.term());
+        report(Point.OLD_LEADER_HEARD, request.term() < status.term());
         report(
-            Moment.COMMIT_BEYOND_REQUEST,
+            Point.COMMIT_BEYOND_REQUEST,
             request.commitIndex() > end && status.lastLogIndex() > end);
       }
       case RaftMessage.ReadIndexRequest unused -> readWanted(status);
@@ -149,16 +149,16 @@ final class RaftCoveragePoints {
             || candidates.entrySet().stream()
                 .anyMatch(other ->
                     other.getValue().term() == request.term() && !other.getKey().equals(from));
-    report(Moment.VOTE_WANTED_TWICE, another);
+    report(Point.VOTE_WANTED_TWICE, another);
     report(
-        Moment.VOTE_WANTED_AFTER_RESTART,
+        Point.VOTE_WANTED_AFTER_RESTART,
         cameBack && request.term() == firstTerm && status.term() == firstTerm);
     candidates.put(from, request);
   }
 
   private void readWanted(ConsensusStatus status) {
     report(
-        Moment.READ_BEFORE_COMMIT,
+        Point.READ_BEFORE_COMMIT,
         status.role() == Role.LEADER && status.commitIndex() < termBegins);
   }
 
@@ -174,14 +174,14 @@ final class RaftCoveragePoints {
   private void changed(ConsensusStatus before, ConsensusStatus after) {
     boolean sameTerm = after.term() == before.term();
     if (before.role() == Role.CANDIDATE && sameTerm) {
-      report(Moment.ELECTION_WITHOUT_WINNER, after.role() == Role.PRE_CANDIDATE);
-      report(Moment.CANDIDATE_LOST, after.role() == Role.FOLLOWER);
+      report(Point.ELECTION_WITHOUT_WINNER, after.role() == Role.PRE_CANDIDATE);
+      report(Point.CANDIDATE_LOST, after.role() == Role.FOLLOWER);
     }
     if (before.role() == Role.LEADER && after.role() != Role.LEADER) {
-      report(sameTerm ? Moment.LEADER_ALONE : Moment.LEADER_DEPOSED, true);
-      report(Moment.STEPPED_DOWN_WITH_PROPOSALS, after.pendingProposals() > 0);
-      report(Moment.STEPPED_DOWN_WITH_READS, readsUnderWay > 0);
-      report(Moment.STEPPED_DOWN_WITH_ENTRIES, before.lastLogIndex() > after.commitIndex());
+      report(sameTerm ? Point.LEADER_ALONE : Point.LEADER_DEPOSED, true);
+      report(Point.STEPPED_DOWN_WITH_PROPOSALS, after.pendingProposals() > 0);
+      report(Point.STEPPED_DOWN_WITH_READS, readsInFlight > 0);
+      report(Point.STEPPED_DOWN_WITH_ENTRIES, before.lastLogIndex() > after.commitIndex());
     }
     if (before.role() != Role.LEADER && after.role() == Role.LEADER) {
       termBegins = before.lastLogIndex() + 1;
@@ -194,15 +194,15 @@ final class RaftCoveragePoints {
           sent(to, (RaftMessage) message, step.after().lastLogIndex());
       case Effect.Persist persist -> persisted(persist);
       case Effect.Apply(Entry entry, boolean duplicate) -> {
-        report(Moment.COMMITTED_TWICE, duplicate && !isLeadersOwn(entry));
+        report(Point.COMMITTED_TWICE, duplicate && !isLeadersOwn(entry));
         report(
-            Moment.OLD_TERM_COMMITTED,
+            Point.OLD_TERM_COMMITTED,
             step.after().role() == Role.LEADER
                 && entry.term() < step.after().term()
                 && entry.index() > step.before().commitIndex());
       }
-      case Effect.ReadReady unused -> readsUnderWay--;
-      case Effect.ReadDropped unused -> readsUnderWay--;
+      case Effect.ReadReady unused -> readsInFlight--;
+      case Effect.ReadDropped unused -> readsInFlight--;
       default -> {}
     }
   }
@@ -214,13 +214,13 @@ final class RaftCoveragePoints {
 
   private void persisted(Effect.Persist persist) {
     if (persist.snapshot() != null) {
-      report(Moment.SNAPSHOT_INSTALLED, true);
+      report(Point.SNAPSHOT_INSTALLED, true);
       hasSnapshot = true;
     }
     boolean overwritten =
         !persist.entries().isEmpty() && persist.entries().getFirst().index() <= log.lastIndex();
-    report(Moment.ENTRIES_OVERWRITTEN, overwritten);
-    report(Moment.OVERWRITTEN_AFTER_SNAPSHOT, overwritten && hasSnapshot);
+    report(Point.ENTRIES_OVERWRITTEN, overwritten);
+    report(Point.OVERWRITTEN_AFTER_SNAPSHOT, overwritten && hasSnapshot);
   }
 
   private void sent(NodeId to, RaftMessage message, long lastIndex) {
@@ -228,21 +228,23 @@ final class RaftCoveragePoints {
       case RaftMessage.VoteResponse answer when !answer.granted() && !answer.preVote() -> {
         RaftMessage.VoteRequest request = candidates.get(to);
         report(
-            Moment.OLD_LOG_REFUSED,
+            Point.OLD_LOG_REFUSED,
             request != null
                 && request.term() == answer.term()
                 && LogEnd.of(request).compareTo(new LogEnd(log.lastTerm(), lastIndex)) < 0);
       }
       case RaftMessage.AppendResponse answer ->
-          report(Moment.LOG_REFUSED, !answer.accepted() && answer.conflictIndex() > 0);
+          report(Point.LOG_REFUSED, !answer.accepted() && answer.conflictIndex() > 0);
       case RaftMessage.ForwardProposal(var unused, var command) -> forwarded(command.id(), to);
       default -> {}
     }
   }
 
   private void forwarded(ProposalId id, NodeId leader) {
-    askedLeaders.headMap(id.firstPending()).clear();
-    NodeId earlier = askedLeaders.put(id.sequence(), leader);
-    report(Moment.SECOND_LEADER_ASKED, !Objects.requireNonNullElse(earlier, leader).equals(leader));
+    proposalLeaders.headMap(id.firstPending()).clear();
+    NodeId earlier = proposalLeaders.put(id.sequence(), leader);
+    report(
+        Point.PROPOSED_TO_SECOND_LEADER,
+        !Objects.requireNonNullElse(earlier, leader).equals(leader));
   }
 }

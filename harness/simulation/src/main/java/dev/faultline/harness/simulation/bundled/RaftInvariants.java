@@ -45,10 +45,10 @@ final class RaftInvariants extends WatchedIncarnation {
   private final Ballots ballots;
   private final ReadWitnesses reads;
   private LogCopy log;
-  private RaftCoveragePoints moments;
+  private RaftCoveragePoints coveragePoints;
   private List<Entry> latest = List.of();
 
-  private final RaftLivenessChecks duties;
+  private final RaftLivenessChecks livenessChecks;
   private final FollowerLivenessChecks asFollower;
 
   /** The last term in which this incarnation sent append requests as leader. */
@@ -72,11 +72,11 @@ final class RaftInvariants extends WatchedIncarnation {
       cluster.replaced(node);
     }
     this.reads = new ReadWitnesses(new NodeId(node));
-    this.duties = new RaftLivenessChecks(node, electionTimeout, cluster, reads);
+    this.livenessChecks = new RaftLivenessChecks(node, electionTimeout, cluster, reads);
     this.asFollower = new FollowerLivenessChecks(node, cluster);
     BootState nothing = new BootState(HardState.INITIAL, null, List.of(), 0);
     this.log = new LogCopy(nothing, new LogCopy.Entries());
-    this.moments = new RaftCoveragePoints(nothing, log, log, unused -> {});
+    this.coveragePoints = new RaftCoveragePoints(nothing, log, log, unused -> {});
   }
 
   private record Ballot(String voter, long term) implements Promise.Matter {
@@ -126,9 +126,9 @@ final class RaftInvariants extends WatchedIncarnation {
           "%s starts with %s and %d entries, although it had %s and %d on its disk"
               .formatted(
                   node,
-                  words(log.durableState()),
+                  describe(log.durableState()),
                   log.durableIndex(),
-                  words(before.durableState()),
+                  describe(before.durableState()),
                   before.durableIndex()),
           About.NOTHING.withNodes(node).withTerms(before.durableState().term()),
           ballots.votesOf(node, before.durableState().term()));
@@ -142,7 +142,8 @@ final class RaftInvariants extends WatchedIncarnation {
               .withNodes(node)
               .withEntries(boot.log().getFirst().index(), before.forgotten()));
     }
-    moments = new RaftCoveragePoints(boot, log, before, moment -> machine.reached(moment.text));
+    coveragePoints =
+        new RaftCoveragePoints(boot, log, before, point -> machine.reached(point.text));
   }
 
   private LogCopy.Entries committed(@Nullable Snapshot snapshot) {
@@ -156,13 +157,13 @@ final class RaftInvariants extends WatchedIncarnation {
             && (given.votedFor() == null || given.votedFor().equals(now.votedFor())));
   }
 
-  private static String words(HardState state) {
+  private static String describe(HardState state) {
     return "term " + state.term() + ", vote " + state.votedFor();
   }
 
   @Override
   void takes(List<Input> inputs, ConsensusStatus status) {
-    moments.takes(inputs, status);
+    coveragePoints.takes(inputs, status);
   }
 
   private Configuration members() {
@@ -177,7 +178,7 @@ final class RaftInvariants extends WatchedIncarnation {
   @Override
   void stepped(Step step) {
     Configuration members = members();
-    moments.stepped(step);
+    coveragePoints.stepped(step);
     asFollower.stepped(step, log, log.entries.members(reportedMembers));
     ConsensusStatus status = step.after();
     boolean keepsLeading = step.before().role() == Role.LEADER && status.role() == Role.LEADER;
@@ -226,8 +227,8 @@ final class RaftInvariants extends WatchedIncarnation {
     }
     if (status.commitIndex() > log.committedIndex()) {
       ConsensusStatus before = step.before();
-      boolean madeWay = before.role() == Role.LEADER && before.term() == status.term();
-      boolean led = madeWay || status.role() == Role.LEADER;
+      boolean steppedDown = before.role() == Role.LEADER && before.term() == status.term();
+      boolean led = steppedDown || status.role() == Role.LEADER;
       commits(status, led, led ? members : members());
     }
   }
@@ -237,7 +238,7 @@ final class RaftInvariants extends WatchedIncarnation {
     if (now.index() != reportedMembersIndex) {
       reportedMembersIndex = now.index();
       emit((nanos, self) ->
-          new RaftEvent.HasMembers(nanos, self, now.index(), LogEntry.words(now.members())));
+          new RaftEvent.HasMembers(nanos, self, now.index(), LogEntry.describe(now.members())));
     }
   }
 
@@ -271,9 +272,9 @@ final class RaftInvariants extends WatchedIncarnation {
               .formatted(
                   node,
                   members.index(),
-                  words(members),
+                  describe(members),
                   origin(status.members()),
-                  words(status.members())),
+                  describe(status.members())),
           About.NOTHING.withNodes(node).withEntries(members.index()));
     }
   }
@@ -282,7 +283,7 @@ final class RaftInvariants extends WatchedIncarnation {
     return members.index() == 0 ? "the initial members" : "those of entry " + members.index();
   }
 
-  private static String words(Configuration members) {
+  private static String describe(Configuration members) {
     return members.members().stream()
         .map(member ->
             member.node().name()
@@ -306,8 +307,9 @@ final class RaftInvariants extends WatchedIncarnation {
 
   private void emitIfRemoval(byte[] command) {
     if (MemberChange.isIn(command)) {
-      MemberChange wish = MemberChange.read(command);
-      if (wish.action() == MemberChange.Action.REMOVE && wish.member().node().name().equals(node)) {
+      MemberChange requested = MemberChange.read(command);
+      if (requested.action() == MemberChange.Action.REMOVE
+          && requested.member().node().name().equals(node)) {
         emit(RaftEvent.AskedToLeave::new);
       }
     }
@@ -333,14 +335,14 @@ final class RaftInvariants extends WatchedIncarnation {
               .withEntries(snapshot.index())
               .withTerms(snapshot.term(), term));
     }
-    Configuration kept = Remembered.of(snapshot, true).configuration();
+    Configuration stored = Remembered.of(snapshot, true).configuration();
     Configuration members = log.entries.membersAt(snapshot.index(), firstMembers);
-    if (kept.index() != members.index()) {
+    if (stored.index() != members.index()) {
       throw new InvariantViolationException(
           ServerInvariant.SAME_SNAPSHOT,
           "the snapshot of %s up to entry %d has the members of entry %d, not those of entry %d"
-              .formatted(node, snapshot.index(), kept.index(), members.index()),
-          About.NOTHING.withNodes(node).withEntries(kept.index(), members.index()));
+              .formatted(node, snapshot.index(), stored.index(), members.index()),
+          About.NOTHING.withNodes(node).withEntries(stored.index(), members.index()));
     }
   }
 
@@ -367,12 +369,12 @@ final class RaftInvariants extends WatchedIncarnation {
   }
 
   private void leads(long term, Step step, Configuration members) {
-    if (duties.ledTerm() != term) {
+    if (livenessChecks.ledTerm() != term) {
       emit((nanos, self) -> new RaftEvent.Led(nanos, self, term, ballots.voters(self, term)));
       ballots.elected(node, term, members);
       cluster.elected(node, term);
     }
-    duties.leads(step, log, members);
+    livenessChecks.leads(step, log, members);
   }
 
   private void written(Effect.Persist persist, ConsensusStatus status) {
@@ -452,7 +454,7 @@ final class RaftInvariants extends WatchedIncarnation {
       case RaftMessage.VoteResponse answer when answer.granted() -> vote(answer, to);
       case RaftMessage.AppendRequest request -> {
         reads.leads(request, log.lastIndex());
-        duties.sentAppend(to);
+        livenessChecks.sentAppend(to);
         // Once per term is enough, and these are the most common messages.
         if (request.term() != reportedTerm) {
           reportedTerm = request.term();
@@ -463,7 +465,7 @@ final class RaftInvariants extends WatchedIncarnation {
       case RaftMessage.ForwardProposal(long term, var command) -> forwards(to, term, command);
       case RaftMessage.ReadIndexRequest request ->
           emit((nanos, self) -> new RaftEvent.AskedRead(nanos, self, to.name(), request.token()));
-      case SnapshotMessage.Part unused -> duties.sentSnapshot(to);
+      case SnapshotMessage.Part unused -> livenessChecks.sentSnapshot(to);
       default -> {}
     }
   }
@@ -493,7 +495,7 @@ final class RaftInvariants extends WatchedIncarnation {
       throw new InvariantViolationException(
           ServerInvariant.PERSISTENT_STATE,
           "%s votes for %s in term %d, and has %s on its disk"
-              .formatted(node, candidate, message.term(), words(log.durableState())),
+              .formatted(node, candidate, message.term(), describe(log.durableState())),
           About.NOTHING.withNodes(node, candidate.name()).withTerms(message.term()));
     }
   }
@@ -507,7 +509,7 @@ final class RaftInvariants extends WatchedIncarnation {
                   node,
                   answer.matchIndex(),
                   answer.term(),
-                  words(log.durableState()),
+                  describe(log.durableState()),
                   log.durableIndex(),
                   log.hadAnother(answer.matchIndex())
                       ? ", not counting entries that were overwritten since"

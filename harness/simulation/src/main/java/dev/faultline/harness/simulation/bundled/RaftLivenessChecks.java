@@ -43,13 +43,13 @@ final class RaftLivenessChecks {
    * The number of checks for which a responsive follower may make no progress. Normally it
    * progresses with each response.
    */
-  private static final int LOOKS_WITHOUT_NEWS = 20;
+  private static final int MAX_CHECKS_WITHOUT_PROGRESS = 20;
 
   /**
    * The number of checks for which a leader may ignore a pending proposal. A leadership transfer
    * lasts at most one.
    */
-  private static final int IDLE_LOOKS = 2;
+  private static final int MAX_IDLE_CHECKS = 2;
 
   /** The state of the exchange between the leader and one member in the current term. */
   private static final class Follower {
@@ -76,7 +76,7 @@ final class RaftLivenessChecks {
     long entries = -1;
 
     long committedIndex;
-    int looksWithoutNews;
+    int checksWithoutProgress;
 
     Follower(long since) {
       this.since = since;
@@ -95,13 +95,13 @@ final class RaftLivenessChecks {
   private long heardUntilNanos;
 
   private long steppedNanos;
-  private long lookNanos;
+  private long nextCheckNanos;
 
   /**
    * The number of consecutive checks at which the leader was idle despite a pending proposal and,
    * below, its last log index at the last check.
    */
-  private int idleLooks;
+  private int idleChecks;
 
   private long lastIndex;
 
@@ -141,7 +141,7 @@ final class RaftLivenessChecks {
   void sentSnapshot(NodeId to) {
     Follower follower = followers.get(to);
     if (follower != null) {
-      follower.looksWithoutNews = 0;
+      follower.checksWithoutProgress = 0;
     }
   }
 
@@ -159,11 +159,11 @@ final class RaftLivenessChecks {
       // Being elected counts as hearing from a majority.
       heardUntilNanos = nowNanos + UNHEARD * timeoutNanos;
       committableIndex = 0;
-      idleLooks = 0;
-      lookNanos = nowNanos + timeoutNanos;
+      idleChecks = 0;
+      nextCheckNanos = nowNanos + timeoutNanos;
     } else if (nowNanos - steppedNanos > timeoutNanos / GAP_SHARE) {
       followers.values().forEach(follower -> follower.contacted = true);
-      lookNanos = nowNanos + timeoutNanos;
+      nextCheckNanos = nowNanos + timeoutNanos;
     }
     steppedNanos = nowNanos;
     for (Input input : step.inputs()) {
@@ -176,10 +176,10 @@ final class RaftLivenessChecks {
       }
     }
     if (nowNanos > heardUntilNanos) {
-      makesWay(nowNanos, members);
+      checkStepsDown(nowNanos, members);
     }
-    if (nowNanos >= lookNanos) {
-      lookNanos = nowNanos + timeoutNanos;
+    if (nowNanos >= nextCheckNanos) {
+      nextCheckNanos = nowNanos + timeoutNanos;
       commits(step.after(), log, members);
       takesProposals(step.after());
       answersReads(step.after(), log, members);
@@ -205,7 +205,7 @@ final class RaftLivenessChecks {
    * Checks that a leader steps down when no majority responds, so that clients are not kept waiting
    * (Raft thesis, section 6.2).
    */
-  private void makesWay(long nowNanos, Configuration members) {
+  private void checkStepsDown(long nowNanos, Configuration members) {
     long heardNanos = ofMajority(members, nowNanos, follower -> follower.heardNanos);
     heardUntilNanos = Math.max(heardUntilNanos, heardNanos + UNHEARD * timeoutNanos);
     if (nowNanos > heardUntilNanos) {
@@ -255,9 +255,9 @@ final class RaftLivenessChecks {
         now.pendingProposals() > 0
             && now.appliedIndex() == now.lastLogIndex()
             && now.lastLogIndex() == lastIndex;
-    idleLooks = isIdle ? idleLooks + 1 : 0;
+    idleChecks = isIdle ? idleChecks + 1 : 0;
     lastIndex = now.lastLogIndex();
-    if (idleLooks > IDLE_LOOKS) {
+    if (idleChecks > MAX_IDLE_CHECKS) {
       throw new InvariantViolationException(
           ServerInvariant.TAKES_PROPOSALS,
           ("%s leads term %d and has applied its whole log, and still has not appended %d client"
@@ -313,11 +313,11 @@ final class RaftLivenessChecks {
     boolean lacksEntries = entries == follower.entries && entries < step.after().commitIndex();
     boolean lacksCommit = copy.committedIndex() < Math.min(follower.committedIndex, entries);
     boolean answers = step.nowNanos() - follower.heardNanos <= timeoutNanos;
-    follower.looksWithoutNews =
-        answers && (lacksEntries || lacksCommit) ? follower.looksWithoutNews + 1 : 0;
+    follower.checksWithoutProgress =
+        answers && (lacksEntries || lacksCommit) ? follower.checksWithoutProgress + 1 : 0;
     follower.entries = entries;
     follower.committedIndex = step.after().commitIndex();
-    if (follower.looksWithoutNews >= LOOKS_WITHOUT_NEWS) {
+    if (follower.checksWithoutProgress >= MAX_CHECKS_WITHOUT_PROGRESS) {
       String missing =
           lacksEntries
               ? "it has received no entry after entry "
@@ -325,7 +325,7 @@ final class RaftLivenessChecks {
       throw new InvariantViolationException(
           ServerInvariant.MEMBERS_GET_ENTRIES,
           "%s leads term %d, and its member %s answers, but for %d election timeouts %s%d"
-              .formatted(node, term, name, LOOKS_WITHOUT_NEWS, missing, entries),
+              .formatted(node, term, name, MAX_CHECKS_WITHOUT_PROGRESS, missing, entries),
           about().withNodes(name.name()).withEntries(entries));
     }
   }

@@ -28,7 +28,7 @@ final class ReadWitnesses {
    * @param leaderAnswers the number of read index responses that it had received
    * @param committedIndex the highest index that any node had committed
    */
-  private record Asked(long term, long round, long leaderAnswers, long committedIndex) {}
+  private record PendingRead(long term, long round, long leaderAnswers, long committedIndex) {}
 
   /**
    * A served read: whether leadership was confirmed for it, and the commit index that it must
@@ -40,7 +40,7 @@ final class ReadWitnesses {
   private record Question(NodeId from, long token) {}
 
   private final NodeId self;
-  private final Map<Long, Asked> reads = new HashMap<>(); // Never iterated.
+  private final Map<Long, PendingRead> reads = new HashMap<>(); // Never iterated.
 
   /** The last heartbeat round that each follower has acknowledged in this term. */
   private final Map<NodeId, Long> followed = new HashMap<>();
@@ -99,7 +99,7 @@ final class ReadWitnesses {
   void takes(Input input, boolean leads, long committedIndex) {
     switch (input) {
       case Input.Read(long token) -> {
-        reads.put(token, new Asked(term, round, leaderAnswers, committedIndex));
+        reads.put(token, new PendingRead(term, round, leaderAnswers, committedIndex));
         if (leads) {
           open.putIfAbsent(new Question(self, token), round);
         }
@@ -107,8 +107,8 @@ final class ReadWitnesses {
       case Input.Receive(NodeId from, RaftMessage.AppendResponse answer)
           when answer.term() == term && !answer.isToEarlierTerm() ->
           followed.merge(from, answer.round(), Math::max);
-      case Input.Receive(NodeId from, RaftMessage.ReadIndexRequest(long asked, long token))
-          when leads && asked == term ->
+      case Input.Receive(NodeId from, RaftMessage.ReadIndexRequest(long requestTerm, long token))
+          when leads && requestTerm == term ->
           open.putIfAbsent(new Question(from, token), round);
       case Input.Receive(var unused, RaftMessage.ReadIndexResponse unused2) -> leaderAnswers++;
       default -> {}
@@ -118,15 +118,15 @@ final class ReadWitnesses {
   /** Records that the read {@code token} is being served, and returns whether it was confirmed. */
   Served serve(long token, Configuration members) {
     answers(self, token);
-    Asked asked = reads.remove(token);
-    if (asked == null) {
+    PendingRead requested = reads.remove(token);
+    if (requested == null) {
       return new Served(true, 0);
     }
     boolean confirmed =
-        leaderAnswers > asked.leaderAnswers()
+        leaderAnswers > requested.leaderAnswers()
             // Every round of a later term began after the request.
-            || isFollowed(asked.term() == term ? asked.round() + 1 : 0, members);
-    return new Served(confirmed, asked.committedIndex());
+            || isFollowed(requested.term() == term ? requested.round() + 1 : 0, members);
+    return new Served(confirmed, requested.committedIndex());
   }
 
   /**

@@ -87,7 +87,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
       case LockRequest lock -> await(etcd -> etcd.concurrency().lock(lock)).toCompletableFuture();
       case CampaignRequest campaign ->
           await(etcd -> etcd.concurrency().campaign(campaign)).toCompletableFuture();
-      default -> ask(connection, request, timeout).toCompletableFuture();
+      default -> send(connection, request, timeout).toCompletableFuture();
     };
   }
 
@@ -114,7 +114,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   }
 
   /** Makes a call whose response does not wait for other clients. */
-  static CompletionStage<Message> ask(
+  static CompletionStage<Message> send(
       SimulatedConnection connection, Message request, Duration timeout) {
     return connection.call(
         node -> answer(etcd(node), request).thenApply(Message.class::cast), timeout);
@@ -156,7 +156,7 @@ final class SimulatedEtcdTransport implements EtcdTransport {
   private static final class Waiting<A> {
 
     private final Function<EtcdService, CompletableFuture<A>> request;
-    private @Nullable SimulatedNode asked;
+    private @Nullable SimulatedNode servingNode;
     private @Nullable CompletableFuture<A> answer;
 
     Waiting(Function<EtcdService, CompletableFuture<A>> request) {
@@ -165,14 +165,14 @@ final class SimulatedEtcdTransport implements EtcdTransport {
 
     CompletionStage<A> begin(SimulatedNode node) {
       CompletableFuture<A> begun = request.apply(etcd(node));
-      asked = node;
+      servingNode = node;
       answer = begun;
       return begun;
     }
 
     CompletionStage<Boolean> end(SimulatedNode node) {
       return CompletableFuture.completedFuture(
-          node.equals(asked) && answer != null && answer.cancel(false));
+          node.equals(servingNode) && answer != null && answer.cancel(false));
     }
   }
 }

@@ -80,7 +80,7 @@ final class SimulatedServer {
           case RAFT -> new RaftInvariants(machine, options.electionTimeout());
           case PAXOS -> new PaxosInvariants(machine);
         };
-    CheckedStore judged = new CheckedStore(store, machine, life, snapshots.count());
+    CheckedStore checkedStore = new CheckedStore(store, machine, life, snapshots.count());
     HostedNode<CommandResult> node =
         new HostedNode<>(
             self,
@@ -88,12 +88,12 @@ final class SimulatedServer {
             parsed.protocol(),
             machine.disk().withSyncListener(life::synced),
             snapshots,
-            judged,
+            checkedStore,
             life);
     return new Node(
         node,
         life,
-        judged,
+        checkedStore,
         new EtcdService(
             node.clients(),
             store,
@@ -124,7 +124,7 @@ final class SimulatedServer {
   }
 
   private static boolean anyBegins(List<String> arguments, String beginning) {
-    return arguments.stream().anyMatch(word -> word.startsWith(beginning));
+    return arguments.stream().anyMatch(argument -> argument.startsWith(beginning));
   }
 
   /** Returns the peer URLs of {@code nodes}, by node name. */
@@ -141,7 +141,7 @@ final class SimulatedServer {
       @SuppressWarnings("unchecked") // The method descriptor determines the response type.
       public <Q extends com.google.protobuf.Message, A> CompletionStage<A> call(
           String through, MethodDescriptor<Q, A> method, Q request) {
-        return SimulatedEtcdTransport.ask(
+        return SimulatedEtcdTransport.send(
                 Objects.requireNonNull(connections.get(through), through), request, timeout)
             .thenApply(answer -> (A) answer);
       }
@@ -168,7 +168,7 @@ final class SimulatedServer {
     public String standing() {
       ConsensusStatus status = hosted.status();
       NodeId leader = status.leader();
-      String members = LogEntry.words(status.members().members());
+      String members = LogEntry.describe(status.members().members());
       return "is a %s of term %d%s, with %s, and knows %s"
           .formatted(
               status.role().name().toLowerCase(Locale.ROOT).replace('_', '-'),

@@ -151,17 +151,17 @@ final class SimulatedWatchChannel implements WatchChannel {
   private static final class NodeSide implements WatchClient {
 
     private final Deque<WatchResponse> waiting = new ArrayDeque<>();
-    private @Nullable CompletableFuture<WatchResponse> asked;
+    private @Nullable CompletableFuture<WatchResponse> pendingResponse;
     private @Nullable SimulatedNode node;
     private @Nullable WatchStream stream;
-    private Runnable unjudged = () -> {};
+    private Runnable stopChecking = () -> {};
     private long sent;
 
     CompletionStage<WatchResponse> open(SimulatedNode at, WatchRequest first) {
       WatchStream opened = SimulatedEtcdTransport.etcd(at).watch(this);
       node = at;
       stream = opened;
-      unjudged = ((SimulatedServer.Node) at).store().watched(() -> wasOverdue(opened));
+      stopChecking = ((SimulatedServer.Node) at).store().watched(() -> wasOverdue(opened));
       opened.request(allowingFragments(first));
       return next(at);
     }
@@ -195,7 +195,7 @@ final class SimulatedWatchChannel implements WatchChannel {
       }
       CompletableFuture<WatchResponse> next = new CompletableFuture<>();
       if (waiting.isEmpty()) {
-        asked = next;
+        pendingResponse = next;
       } else {
         next.complete(waiting.remove());
       }
@@ -213,7 +213,7 @@ final class SimulatedWatchChannel implements WatchChannel {
     CompletionStage<Boolean> close(SimulatedNode at) {
       if (stream != null && at.equals(node)) {
         stream.close();
-        unjudged.run();
+        stopChecking.run();
       }
       return CompletableFuture.completedStage(true);
     }
@@ -226,11 +226,11 @@ final class SimulatedWatchChannel implements WatchChannel {
     @Override
     public void send(WatchResponse response) {
       sent++;
-      CompletableFuture<WatchResponse> next = asked;
+      CompletableFuture<WatchResponse> next = pendingResponse;
       if (next == null) {
         waiting.add(response);
       } else {
-        asked = null;
+        pendingResponse = null;
         next.complete(response);
       }
     }

@@ -49,7 +49,7 @@ final class Lane {
     if (nanos.isEmpty()) {
       stuck.add(arrival);
       if (stuck.size() == 1) {
-        sendAgainAfter(FIRST_RETRY_NANOS);
+        retransmitAfter(FIRST_RETRY_NANOS);
       }
       return;
     }
@@ -70,7 +70,7 @@ final class Lane {
     network.scheduler().at(lastArrivalNanos, arrival);
   }
 
-  private void sendAgainAfter(long delayNanos) {
+  private void retransmitAfter(long delayNanos) {
     network
         .scheduler()
         .after(
@@ -78,7 +78,7 @@ final class Lane {
             () -> {
               OptionalLong nanos = network.latencyNanos(link.get(), 0);
               if (nanos.isEmpty()) {
-                sendAgainAfter(Math.min(2 * delayNanos, LONGEST_RETRY_NANOS));
+                retransmitAfter(Math.min(2 * delayNanos, LONGEST_RETRY_NANOS));
                 return;
               }
               for (Runnable arrival; (arrival = stuck.poll()) != null; ) {

@@ -47,7 +47,7 @@ public final class StreamSocket extends NetworkSocket {
    * The duration of TIME_WAIT, during which the side that closed first keeps its port in case of
    * late segments.
    */
-  private static final long KEPT_NANOS = Duration.ofSeconds(60).toNanos();
+  private static final long TIME_WAIT_NANOS = Duration.ofSeconds(60).toNanos();
 
   private enum State {
     NEW,
@@ -275,7 +275,7 @@ public final class StreamSocket extends NetworkSocket {
     return why == 0 ? -Errno.ECONNABORTED : -why;
   }
 
-  private void dial(long againNanos) {
+  private void dial(long retryNanos) {
     lane.send(
         0,
         () -> {
@@ -286,7 +286,7 @@ public final class StreamSocket extends NetworkSocket {
           if (there == null) {
             refuse(Errno.ECONNREFUSED);
           } else if (there.pending.size() > there.backlog) {
-            network.scheduler().after(againNanos, () -> dial(2 * againNanos));
+            network.scheduler().after(retryNanos, () -> dial(2 * retryNanos));
           } else {
             there.take(this);
           }
@@ -552,7 +552,7 @@ public final class StreamSocket extends NetworkSocket {
       shutOutput();
     }
     if (isAccepted && hasEndedFirst && !isReset) {
-      network.scheduler().after(KEPT_NANOS, () -> ports.unbind(this));
+      network.scheduler().after(TIME_WAIT_NANOS, () -> ports.unbind(this));
     } else {
       ports.unbind(this);
     }

@@ -85,9 +85,10 @@ public abstract class ClientHost implements AutoCloseable {
     Scheduler anyThread = surroundings.scheduler().forAnyThread();
     this.links =
         new SimulatedNetwork(
-            anyThread, surroundings.chance("network"), surroundings.settings().calm());
+            anyThread, surroundings.randomStream("network"), surroundings.settings().calm());
     this.network = new LoopbackNetwork(anyThread, links, now);
-    this.tls = surroundings.certificates().map(each -> each.client(surroundings.chance("tls")));
+    this.tls =
+        surroundings.certificates().map(each -> each.client(surroundings.randomStream("tls")));
     if (surroundings.watch() instanceof Tracer tracer) {
       network.setTracer(tracer);
     }
@@ -130,7 +131,7 @@ public abstract class ClientHost implements AutoCloseable {
   public abstract void start(Setup setup) throws IOException;
 
   /** Applies the background fault rates in {@code settings} to nodes that share this host's JVM. */
-  public void become(SimulatorFaultRates settings) {}
+  public void setFaultRates(SimulatorFaultRates settings) {}
 
   /** Returns the system's clients. Each of their calls completes within {@code timeout}. */
   public abstract ClientFactory clients(Duration timeout);

@@ -216,12 +216,12 @@ public final class EventLoopClientHost extends ClientHost {
 
   /** Requests {@code path} over a new connection. Fails unless the status is 2xx. */
   private CompletionStage<String> get(InetSocketAddress server, String path, Duration timeout) {
-    String place = NodeAddresses.text(server) + path;
+    String location = NodeAddresses.text(server) + path;
     boolean isSecure = tls().isPresent() && !metrics.containsValue(server);
     return (isSecure ? secureHttp : http)
         .send(
             "GET",
-            URI.create((isSecure ? "https://" : "http://") + place),
+            URI.create((isSecure ? "https://" : "http://") + location),
             Map.of("Connection", "close"),
             "",
             timeout)
@@ -229,7 +229,7 @@ public final class EventLoopClientHost extends ClientHost {
             answer.statusCode() / 100 == 2
                 ? CompletableFuture.completedFuture(answer.body())
                 : CompletableFuture.failedFuture(
-                    new IOException(place + " answers with status " + answer.statusCode())));
+                    new IOException(location + " answers with status " + answer.statusCode())));
   }
 
   @Override

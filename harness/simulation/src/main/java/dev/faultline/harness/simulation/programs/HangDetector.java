@@ -43,7 +43,7 @@ final class HangDetector {
   private @Nullable Task task;
 
   /** The CPU time of the task's thread when the task was first seen. */
-  private long begunNanos;
+  private long startedNanos;
 
   private long usedNanos;
   private int idleChecks;
@@ -60,13 +60,13 @@ final class HangDetector {
     boolean isNew = !now.equals(task);
     if (isNew) {
       task = now;
-      begunNanos = ownNanos;
+      startedNanos = ownNanos;
     }
     // The sum can decrease when the delegate changes.
     if (isNew || Math.abs(used - usedNanos) >= MIN_PROGRESS_NANOS) {
       usedNanos = used;
       idleChecks = 0;
-      return ownNanos - begunNanos >= MAX_CPU_TIME.toNanos() ? State.BUSY : State.PROGRESSING;
+      return ownNanos - startedNanos >= MAX_CPU_TIME.toNanos() ? State.BUSY : State.PROGRESSING;
     }
     return ++idleChecks >= MAX_IDLE_CHECKS ? State.BLOCKED : State.PROGRESSING;
   }

@@ -105,9 +105,10 @@ final class InitialData {
             inputs,
             false,
             Optional.empty());
-    SimulatedNetwork links = new SimulatedNetwork(scheduler, surroundings.chance("network"), calm);
+    SimulatedNetwork links =
+        new SimulatedNetwork(scheduler, surroundings.randomStream("network"), calm);
     LoopbackNetwork network = new LoopbackNetwork(scheduler, links, scheduler::nowNanos);
-    SimulatedClock clock = new SimulatedClock(calm, surroundings.chance("clock"));
+    SimulatedClock clock = new SimulatedClock(calm, surroundings.randomStream("clock"));
     CompletableFuture<Integer> exit = new CompletableFuture<>();
     try (NodePrograms.Machines machines = NodePrograms.require().begin(surroundings, network)) {
       NodeMachine machine =

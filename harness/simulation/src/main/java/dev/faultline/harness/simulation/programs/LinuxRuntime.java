@@ -62,14 +62,14 @@ final class LinuxRuntime implements Closeable {
   }
 
   CompletionStage<ExternalCommand.Result> runSetup(
-      List<String> words, Path directory, Duration timeout) {
+      List<String> argv, Path directory, Duration timeout) {
     try {
       if (setup == null) {
         setup =
             new SimulatedSetup(
                 machines(), surroundings, scratch.toRealPath().resolve(SimulatedSetup.NAME));
       }
-      return setup.run(words, directory, timeout, ++commandsStarted);
+      return setup.run(argv, directory, timeout, ++commandsStarted);
     } catch (EnvironmentException | IOException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -87,7 +87,7 @@ public interface NodeMachine {
   void resume();
 
   /** Applies the background fault rates in {@code settings}. All earlier writes become durable. */
-  void become(SimulatorFaultRates settings);
+  void setFaultRates(SimulatorFaultRates settings);
 
   /** Applies a disk fault from the fault plan. */
   void setDisk(DiskState state);

@@ -86,7 +86,7 @@ public interface NodePrograms {
      * @param number distinguishes programs with the same name, starting at 1; each gets its own
      *     random generators and process IDs
      */
-    NodeMachine beside(NodeMachine.Setup setup, int number)
+    NodeMachine commandMachine(NodeMachine.Setup setup, int number)
         throws EnvironmentException, IOException;
 
     /** Releases the resources that the machines share. All their programs must have terminated. */

@@ -101,7 +101,7 @@ public final class ProgramCluster extends VirtualCluster {
     this.settings = surroundings.settings().calm();
     this.provisioner = new NodeProvisioner(system, options, surroundings, scratch.path());
     this.linux = new LinuxRuntime(surroundings, clientHost.network(), scratch.path());
-    this.powerFailureScope = new PowerFailureScope(surroundings.chance("power"));
+    this.powerFailureScope = new PowerFailureScope(surroundings.randomStream("power"));
   }
 
   /**
@@ -179,8 +179,8 @@ public final class ProgramCluster extends VirtualCluster {
 
   @Override
   public CompletionStage<ExternalCommand.Result> run(
-      List<String> words, Path directory, Duration timeout) {
-    return linux.runSetup(words, directory, timeout);
+      List<String> argv, Path directory, Duration timeout) {
+    return linux.runSetup(argv, directory, timeout);
   }
 
   @Override
@@ -382,13 +382,13 @@ public final class ProgramCluster extends VirtualCluster {
   @Override
   public void startBackgroundFaults() {
     sites.setCounting(true);
-    become(surroundings.settings());
+    setFaultRates(surroundings.settings());
   }
 
   @Override
   public void stopMachineFaults() {
     sites.setCounting(false);
-    become(
+    setFaultRates(
         surroundings
             .settings()
             .without(
@@ -405,11 +405,11 @@ public final class ProgramCluster extends VirtualCluster {
     return new ClusterEffort(network.sent(), syncs, 0, 0, 0);
   }
 
-  private void become(SimulatorFaultRates next) {
+  private void setFaultRates(SimulatorFaultRates next) {
     settings = next;
-    network.become(next);
-    clientHost.become(next);
-    nodes.values().forEach(node -> node.machine().become(next));
+    network.setFaultRates(next);
+    clientHost.setFaultRates(next);
+    nodes.values().forEach(node -> node.machine().setFaultRates(next));
   }
 
   // Queries and clients.

@@ -74,7 +74,7 @@ public class ProgramLoop implements Runnable {
   }
 
   /** Returns the frame of a stack trace at which the user should look for the cause of a hang. */
-  protected String describePlace(StackTraceElement[] trace) {
+  protected String describeLocation(StackTraceElement[] trace) {
     for (StackTraceElement frame : trace) {
       if (frame.getModuleName() == null) {
         return frame.toString();
@@ -131,7 +131,7 @@ public class ProgramLoop implements Runnable {
               + (state == HangDetector.State.BUSY
                   ? " is busy without yielding in "
                   : " is blocked in ")
-              + describePlace(thread.getStackTrace()),
+              + describeLocation(thread.getStackTrace()),
           "The simulator switches threads only when they wait, yield or sleep. Use --cluster"
               + " process for this system.");
     }

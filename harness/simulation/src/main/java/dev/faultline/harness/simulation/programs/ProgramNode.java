@@ -211,7 +211,7 @@ final class ProgramNode implements VirtualCluster.Node {
     if (isUpgraded) {
       machine.install(context.provisioner.launch(joining, true));
     }
-    machine.become(rates);
+    machine.setFaultRates(rates);
   }
 
   boolean sharesPowerFailures(SimulatorFaultRates rates) {

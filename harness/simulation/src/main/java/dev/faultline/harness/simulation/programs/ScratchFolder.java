@@ -81,10 +81,10 @@ public final class ScratchFolder implements AutoCloseable {
   private static final int NAME_LENGTH = 48;
 
   private static @Nullable Path ofJavaNodes;
-  private static @Nullable Path placeOfJavaNodes;
+  private static @Nullable Path parentForJavaNodes;
 
   /** The parent of the most recently opened directory. Unlike that, it is never deleted. */
-  private static @Nullable Path latestPlace;
+  private static @Nullable Path latestParent;
 
   private static boolean isSwept;
 
@@ -107,14 +107,14 @@ public final class ScratchFolder implements AutoCloseable {
   /** Opens the directory for Java nodes, which reach it through the fixed path. */
   public static synchronized ScratchFolder open() throws IOException {
     if (ofJavaNodes == null) {
-      Path place = place();
-      Locked first = lockFirstFree(number -> place.resolve(PREFIX + number), FIRST);
+      Path parent = parentDirectory();
+      Locked first = lockFirstFree(number -> parent.resolve(PREFIX + number), FIRST);
       HELD.add(first.lock);
       FileTree.deleteOnExit(first.folder);
       ofJavaNodes = atFixedPath(first.folder);
-      placeOfJavaNodes = place;
+      parentForJavaNodes = parent;
     }
-    latestPlace = placeOfJavaNodes;
+    latestParent = parentForJavaNodes;
     return new ScratchFolder(empty(ofJavaNodes), null);
   }
 
@@ -124,20 +124,20 @@ public final class ScratchFolder implements AutoCloseable {
    */
   static synchronized ScratchFolder open(Seed seed) throws IOException {
     if (!isSwept) {
-      sweep(place());
+      sweep(parentDirectory());
       isSwept = true;
     }
-    Path place = place();
+    Path base = parentDirectory();
     int first = FIRST_OF_SEEDS + Math.floorMod(seed.value(), SEEDS);
-    Locked parent = lockFirstFree(number -> ofSeed(place, number), first);
-    latestPlace = place;
+    Locked parent = lockFirstFree(number -> ofSeed(base, number), first);
+    latestParent = base;
     return new ScratchFolder(empty(parent.folder).toRealPath(), parent);
   }
 
   /** Opens a directory that can outlive a run, because it does not occupy the path of a seed. */
   static synchronized ScratchFolder openForManyRuns() throws IOException {
-    Path place = place();
-    Locked parent = lockFirstFree(number -> ofSeed(place, number), FIRST_OF_SEEDS + 2 * SEEDS);
+    Path base = parentDirectory();
+    Locked parent = lockFirstFree(number -> ofSeed(base, number), FIRST_OF_SEEDS + 2 * SEEDS);
     return new ScratchFolder(empty(parent.folder).toRealPath(), parent);
   }
 
@@ -156,7 +156,7 @@ public final class ScratchFolder implements AutoCloseable {
    * Returns /dev/shm, unless it is not writable, or has little space and the system's temporary
    * directory has more.
    */
-  private static Path place() throws IOException {
+  private static Path parentDirectory() throws IOException {
     Path disk = Path.of(System.getProperty("java.io.tmpdir"));
     if (!Files.isWritable(MEMORY)) {
       return disk;
@@ -165,8 +165,8 @@ public final class ScratchFolder implements AutoCloseable {
     return freeInMemory >= ENOUGH_BYTES || freeInMemory >= freeBytes(disk) ? MEMORY : disk;
   }
 
-  private static long freeBytes(Path place) throws IOException {
-    return Files.getFileStore(place).getUsableSpace();
+  private static long freeBytes(Path parent) throws IOException {
+    return Files.getFileStore(parent).getUsableSpace();
   }
 
   /**
@@ -177,8 +177,8 @@ public final class ScratchFolder implements AutoCloseable {
    */
   static synchronized void check() throws EnvironmentException {
     try {
-      if (latestPlace != null && freeBytes(latestPlace) < FULL_BYTES) {
-        boolean isInMemory = latestPlace.equals(MEMORY);
+      if (latestParent != null && freeBytes(latestParent) < FULL_BYTES) {
+        boolean isInMemory = latestParent.equals(MEMORY);
         throw new EnvironmentException(
             "the files of the simulated nodes have filled "
                 + (isInMemory ? MEMORY : System.getProperty("java.io.tmpdir")),
@@ -192,11 +192,11 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /**
-   * Returns the padded path of a seed-derived directory in {@code place}. At least one leading zero
-   * distinguishes it from other scratch directories.
+   * Returns the padded path of a seed-derived directory in {@code parent}. At least one leading
+   * zero distinguishes it from other scratch directories.
    */
-  static Path ofSeed(Path place, int number) {
-    String beginning = place.resolve(PREFIX).toString();
+  static Path ofSeed(Path parent, int number) {
+    String beginning = parent.resolve(PREFIX).toString();
     String digits = Integer.toString(number);
     int zeros = Math.max(1, NAME_LENGTH - beginning.length() - digits.length());
     return Path.of(beginning + "0".repeat(zeros) + digits);
@@ -274,8 +274,8 @@ public final class ScratchFolder implements AutoCloseable {
   }
 
   /** Deletes the seed-derived directories that killed JVMs have left behind. */
-  static synchronized void sweep(Path place) throws IOException {
-    try (DirectoryStream<Path> left = Files.newDirectoryStream(place, ScratchFolder::isOfSeed)) {
+  static synchronized void sweep(Path parent) throws IOException {
+    try (DirectoryStream<Path> left = Files.newDirectoryStream(parent, ScratchFolder::isOfSeed)) {
       for (Path each : left) {
         Optional<Locked> locked = tryLock(each);
         if (locked.isPresent()) {

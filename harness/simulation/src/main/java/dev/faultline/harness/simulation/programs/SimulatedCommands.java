@@ -97,18 +97,18 @@ final class SimulatedCommands implements CommandRunner {
         throws IOException, EnvironmentException {
       this.execution = files.newExecution(command);
       this.own = Files.createDirectory(folder.resolve("" + number));
-      List<String> words = new ArrayList<>(START);
-      words.addAll(List.of(files.folder(command).toString(), "./" + command.file()));
+      List<String> argv = new ArrayList<>(START);
+      argv.addAll(List.of(files.folder(command).toString(), "./" + command.file()));
       Map<String, String> variables = new LinkedHashMap<>();
       variables.put("HOME", own.toString());
       variables.put("TMPDIR", own.toString());
       variables.putAll(execution.variables(output.toString(), more));
       this.machine =
-          machines.beside(
+          machines.commandMachine(
               new NodeMachine.Setup(
                   CommandFiles.NAME,
                   UserPath.addIfNeededBy(
-                      files.folder(command).resolve(command.file()), new Launch(words, variables)),
+                      files.folder(command).resolve(command.file()), new Launch(argv, variables)),
                   own,
                   output,
                   execution.log(),

@@ -55,15 +55,15 @@ final class SimulatedSetup {
       throws IOException, EnvironmentException {
     Path home = Files.createDirectories(folder.resolve("" + number));
     Path log = Files.createDirectories(folder.resolve("logs")).resolve(number + ".log");
-    List<String> words = new ArrayList<>(SimulatedCommands.START);
-    words.add(directory.toString());
-    words.addAll(command);
+    List<String> argv = new ArrayList<>(SimulatedCommands.START);
+    argv.add(directory.toString());
+    argv.addAll(command);
     Launch launch =
         UserPath.addTo(
-            new Launch(words, ImmutableMap.of("HOME", home.toString(), "TMPDIR", home.toString())));
+            new Launch(argv, ImmutableMap.of("HOME", home.toString(), "TMPDIR", home.toString())));
     CompletableFuture<Integer> exit = new CompletableFuture<>();
     NodeMachine machine =
-        machines.beside(
+        machines.commandMachine(
             new NodeMachine.Setup(NAME, launch, home, home, log, clock, exit::complete, () -> {}),
             number);
     machine.start();

@@ -67,15 +67,15 @@ final class UserPath {
       standard.addFirst(program.getParent().toString());
     }
     List<String> ofUser = directories(path);
-    for (String word :
+    for (String argument :
         COMMAND
             .matcher(script(program, launch))
             .results()
             .map(MatchResult::group)
             .distinct()
             .toList()) {
-      Optional<Path> found = find(word, ofUser);
-      if (found.isPresent() && !found.equals(find(word, standard))) {
+      Optional<Path> found = find(argument, ofUser);
+      if (found.isPresent() && !found.equals(find(argument, standard))) {
         return addTo(launch, path);
       }
     }

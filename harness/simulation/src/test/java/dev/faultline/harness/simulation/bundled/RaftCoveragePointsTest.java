@@ -2,7 +2,7 @@ package dev.faultline.harness.simulation.bundled;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.simulation.bundled.RaftCoveragePoints.Moment;
+import dev.faultline.harness.simulation.bundled.RaftCoveragePoints.Point;
 import dev.faultline.raft.consensus.BootState;
 import dev.faultline.raft.consensus.BootState.DurableState;
 import dev.faultline.raft.consensus.Configuration;
@@ -31,7 +31,7 @@ class RaftCoveragePointsTest {
   private static final NodeId B = new NodeId("b");
   private static final NodeId C = new NodeId("c");
 
-  private final Set<Moment> reached = EnumSet.noneOf(Moment.class);
+  private final Set<Point> reached = EnumSet.noneOf(Point.class);
   private final RaftProtocol raft = new RaftProtocol(ProtocolConfig.standard(), NodePolicy.SOUND);
   private final LogCopy.Entries committed = new LogCopy.Entries();
   private DurableState disk = raft.initialState();
@@ -105,7 +105,7 @@ class RaftCoveragePointsTest {
     hear(B, new RaftMessage.VoteRequest(1, 0, 0, false));
     assertThat(reached).isEmpty();
     hear(C, new RaftMessage.VoteRequest(1, 0, 0, false));
-    assertThat(reached).containsExactly(Moment.VOTE_WANTED_TWICE);
+    assertThat(reached).containsExactly(Point.VOTE_WANTED_TWICE);
   }
 
   @Test
@@ -113,14 +113,14 @@ class RaftCoveragePointsTest {
     hear(B, append(1, 0, 0, 1, 1));
     nowNanos = core.nextDeadlineNanos();
     hear(C, new RaftMessage.VoteRequest(2, 1, 1, false));
-    assertThat(reached).containsExactly(Moment.OLD_LOG_REFUSED);
+    assertThat(reached).containsExactly(Point.OLD_LOG_REFUSED);
   }
 
   @Test
   void entriesThatAnotherLeaderOverwrites() {
     hear(B, append(1, 0, 0, 1, 1));
     hear(C, append(2, 1, 1, 2));
-    assertThat(reached).containsExactly(Moment.ENTRIES_OVERWRITTEN);
+    assertThat(reached).containsExactly(Point.ENTRIES_OVERWRITTEN);
   }
 
   @Test
@@ -131,11 +131,11 @@ class RaftCoveragePointsTest {
     hear(C, append(2, 0, 0));
     assertThat(reached)
         .containsExactlyInAnyOrder(
-            Moment.READ_BEFORE_COMMIT,
-            Moment.LEADER_DEPOSED,
-            Moment.STEPPED_DOWN_WITH_PROPOSALS,
-            Moment.STEPPED_DOWN_WITH_READS,
-            Moment.STEPPED_DOWN_WITH_ENTRIES);
+            Point.READ_BEFORE_COMMIT,
+            Point.LEADER_DEPOSED,
+            Point.STEPPED_DOWN_WITH_PROPOSALS,
+            Point.STEPPED_DOWN_WITH_READS,
+            Point.STEPPED_DOWN_WITH_ENTRIES);
   }
 
   @Test
@@ -146,7 +146,7 @@ class RaftCoveragePointsTest {
     hear(C, new RaftMessage.VoteResponse(2, true, true));
     hear(C, new RaftMessage.VoteResponse(2, true, false));
     hear(C, new RaftMessage.AppendResponse(2, true, 2, 0, 0, 0));
-    assertThat(reached).containsExactly(Moment.OLD_TERM_COMMITTED);
+    assertThat(reached).containsExactly(Point.OLD_TERM_COMMITTED);
   }
 
   @Test
@@ -154,20 +154,20 @@ class RaftCoveragePointsTest {
     hear(B, new RaftMessage.VoteRequest(1, 0, 0, false));
     begin(2);
     hear(C, new RaftMessage.VoteRequest(1, 0, 0, false));
-    assertThat(reached).containsExactly(Moment.VOTE_WANTED_AFTER_RESTART);
+    assertThat(reached).containsExactly(Point.VOTE_WANTED_AFTER_RESTART);
   }
 
   @Test
   void entriesThatACrashTookBack() {
     hear(B, append(1, 0, 0, 1));
     begin(2); // Its disk has kept the term, and no entry.
-    assertThat(reached).containsExactly(Moment.ENTRIES_LOST);
+    assertThat(reached).containsExactly(Point.ENTRIES_LOST);
   }
 
   @Test
   void aRequestOfALeaderThatIsNoneAnyMore() {
     hear(C, append(2, 0, 0));
     hear(B, append(1, 0, 0));
-    assertThat(reached).containsExactly(Moment.OLD_LEADER_HEARD);
+    assertThat(reached).containsExactly(Point.OLD_LEADER_HEARD);
   }
 }

@@ -47,7 +47,7 @@ final class ClassMetadata extends ClassVisitor {
   final Set<String> plain = new LinkedHashSet<>();
 
   boolean hasInitializer;
-  private boolean onlyAsksForAssertions = true;
+  private boolean onlyReadsAssertionStatus = true;
   private boolean hasMonitor;
   private boolean hasDefaults;
   private @Nullable Boolean isInitialized;
@@ -110,12 +110,12 @@ final class ClassMetadata extends ClassVisitor {
         @Override
         public void visitMethodInsn(
             int opcode, String owner, String called, String type, boolean isInterface) {
-          onlyAsksForAssertions &= called.equals("desiredAssertionStatus");
+          onlyReadsAssertionStatus &= called.equals("desiredAssertionStatus");
         }
 
         @Override
         public void visitFieldInsn(int opcode, String owner, String field, String type) {
-          onlyAsksForAssertions &= field.equals(ASSERTIONS);
+          onlyReadsAssertionStatus &= field.equals(ASSERTIONS);
         }
       };
     }
@@ -144,7 +144,7 @@ final class ClassMetadata extends ClassVisitor {
     if (isInitialized == null) {
       isInitialized =
           hasMonitor
-              || (hasInitializer && !onlyAsksForAssertions)
+              || (hasInitializer && !onlyReadsAssertionStatus)
               || variables.stream().anyMatch(field -> !field.startsWith(ASSERTIONS))
               || !before().isEmpty();
     }

@@ -82,9 +82,9 @@ final class JavaClientHost extends ClientHost {
         new JavaWorld(
             surroundings.scheduler(),
             new JavaKernel(network(), files),
-            surroundings.chance("threads"),
+            surroundings.randomStream("threads"),
             surroundings.seed().fork("world").value(),
-            new Absences(surroundings.chance("absences")),
+            new ThreadStalls(surroundings.randomStream("absences")),
             surroundings.watch());
   }
 
@@ -157,7 +157,7 @@ final class JavaClientHost extends ClientHost {
 
   /** Runs a part of the cluster's preparation in the process, before any node has started. */
   private <T> T runNow(Callable<T> task) {
-    T result = world.askNow(process(), task);
+    T result = world.callNow(process(), task);
     JavaRandomness.beginPools(); // The first run in a JVM creates additional pools.
     return result;
   }
@@ -177,12 +177,12 @@ final class JavaClientHost extends ClientHost {
   }
 
   private <T> CompletionStage<T> onThread(Callable<CompletionStage<T>> task) {
-    return world.ask(process(), task);
+    return world.callAsync(process(), task);
   }
 
   @Override
-  public void become(SimulatorFaultRates settings) {
-    world.become(settings);
+  public void setFaultRates(SimulatorFaultRates settings) {
+    world.setFaultRates(settings);
   }
 
   @Override
@@ -229,7 +229,7 @@ final class JavaClientHost extends ClientHost {
     Map<String, ClientEndpoint> endpoints = new LinkedHashMap<>();
     addresses.forEach((node, address) -> endpoints.put(node, new ClientEndpoint.Address(address)));
     return new ThreadedClients(
-        world.askNow(process(), () -> isolatedSystem().clientsOf(endpoints, timeout)));
+        world.callNow(process(), () -> isolatedSystem().clientsOf(endpoints, timeout)));
   }
 
   /** Runs the methods of a client factory, and those of its clients, on simulated threads. */

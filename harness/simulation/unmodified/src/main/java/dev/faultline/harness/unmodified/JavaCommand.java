@@ -87,9 +87,15 @@ record JavaCommand(
   private static final String ENDS_WITH_PARENT = "FAULTLINE_PARENT_DEATH_SIGNAL";
 
   /** Returns a command that has only a class path and an environment. */
-  static JavaCommand ofClassPath(String places, Map<String, String> environment) {
+  static JavaCommand ofClassPath(String entries, Map<String, String> environment) {
     return new JavaCommand(
-        placesIn(places), Map.of(), environment, "", List.of(), List.of(), Optional.empty());
+        classPathEntries(entries),
+        Map.of(),
+        environment,
+        "",
+        List.of(),
+        List.of(),
+        Optional.empty());
   }
 
   /**
@@ -110,56 +116,56 @@ record JavaCommand(
    *     way
    */
   static JavaCommand of(Launch launch) throws EnvironmentException {
-    List<String> words = launch.words();
+    List<String> argv = launch.words();
     if (!isJava(launch)) {
       throw otherProgram(
           "nodes are started by '" + program(launch) + "', which is not a java command");
     }
     Map<String, String> properties = new LinkedHashMap<>();
-    @Nullable String places = launch.environment().get("CLASSPATH");
+    @Nullable String entries = launch.environment().get("CLASSPATH");
     @Nullable String jar = null;
     List<String> options = new ArrayList<>();
     int next = 1;
-    for (; next < words.size() && words.get(next).startsWith("-") && jar == null; next++) {
-      String word = words.get(next);
-      if (word.equals("-cp") || word.equals("-classpath") || word.equals("--class-path")) {
-        places = value(words, ++next);
-      } else if (word.startsWith("--class-path=")) {
-        places = word.substring("--class-path=".length());
-      } else if (word.equals("-jar")) {
-        jar = value(words, ++next);
-      } else if (word.startsWith("-D")) {
-        String[] pair = word.substring(2).split("=", 2);
+    for (; next < argv.size() && argv.get(next).startsWith("-") && jar == null; next++) {
+      String argument = argv.get(next);
+      if (argument.equals("-cp")
+          || argument.equals("-classpath")
+          || argument.equals("--class-path")) {
+        entries = value(argv, ++next);
+      } else if (argument.startsWith("--class-path=")) {
+        entries = argument.substring("--class-path=".length());
+      } else if (argument.equals("-jar")) {
+        jar = value(argv, ++next);
+      } else if (argument.startsWith("-D")) {
+        String[] pair = argument.substring(2).split("=", 2);
         properties.put(pair[0], pair.length == 1 ? "" : pair[1]);
-      } else if (word.equals("-m") || word.equals("--module") || word.startsWith("-javaagent")) {
+      } else if (argument.equals("-m")
+          || argument.equals("--module")
+          || argument.startsWith("-javaagent")) {
         throw otherProgram(
-            "nodes are started with '" + word + "', which the Java simulator does not support");
+            "nodes are started with '" + argument + "', which the Java simulator does not support");
       } else {
-        options.add(WITH_VALUE.contains(word) ? word + "=" + value(words, ++next) : word);
+        options.add(
+            WITH_VALUE.contains(argument) ? argument + "=" + value(argv, ++next) : argument);
       }
     }
-    Optional<String> release = otherRelease(words.getFirst());
+    Optional<String> release = otherRelease(argv.getFirst());
     if (jar != null) {
       return ofJar(
-          jar,
-          properties,
-          launch.environment(),
-          words.subList(next, words.size()),
-          options,
-          release);
+          jar, properties, launch.environment(), argv.subList(next, argv.size()), options, release);
     }
-    if (next < words.size() && words.get(next).startsWith("@")) {
+    if (next < argv.size() && argv.get(next).startsWith("@")) {
       throw otherProgram(
           "nodes are started with the argument file "
-              + words.get(next)
+              + argv.get(next)
               + ", which the Java simulator does not support");
     }
-    if (next >= words.size()) {
+    if (next >= argv.size()) {
       throw refusal(
-          "the command that starts the nodes has no main class: " + String.join(" ", words));
+          "the command that starts the nodes has no main class: " + String.join(" ", argv));
     }
-    List<String> classPath = placesIn(places == null ? "." : places);
-    String main = words.get(next);
+    List<String> classPath = classPathEntries(entries == null ? "." : entries);
+    String main = argv.get(next);
     if (main.endsWith(".java")) {
       CompiledSource compiled =
           compiled(
@@ -172,7 +178,7 @@ record JavaCommand(
         properties,
         environment(launch.environment()),
         main,
-        List.copyOf(words.subList(next + 1, words.size())),
+        List.copyOf(argv.subList(next + 1, argv.size())),
         options,
         release);
   }
@@ -280,7 +286,7 @@ record JavaCommand(
         .map(attributes::getValue)
         .filter(Objects::nonNull)
         .flatMap(value -> Arrays.stream(value.strip().split("\\s+")))
-        .map(place -> "--add-opens=" + place);
+        .map(entry -> "--add-opens=" + entry);
   }
 
   /**
@@ -293,11 +299,11 @@ record JavaCommand(
     return environment;
   }
 
-  private static String value(List<String> words, int index) throws EnvironmentException {
-    if (index >= words.size()) {
+  private static String value(List<String> argv, int index) throws EnvironmentException {
+    if (index >= argv.size()) {
       throw refusal("the command that starts the nodes ends with an option that needs a value");
     }
-    return words.get(index);
+    return argv.get(index);
   }
 
   /** Returns the error for a command that might still run as a Linux program. */
@@ -313,16 +319,16 @@ record JavaCommand(
    * Splits a class path into its entries. An entry that ends in an asterisk expands to all jars in
    * that directory.
    */
-  private static List<String> placesIn(String classPath) {
-    List<String> places = new ArrayList<>();
-    for (String place : classPath.split(File.pathSeparator, -1)) {
-      if (place.equals("*") || place.endsWith(File.separator + "*")) {
-        places.addAll(jarsIn(Path.of(place.substring(0, place.length() - 1))));
+  private static List<String> classPathEntries(String classPath) {
+    List<String> entries = new ArrayList<>();
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      if (entry.equals("*") || entry.endsWith(File.separator + "*")) {
+        entries.addAll(jarsIn(Path.of(entry.substring(0, entry.length() - 1))));
       } else {
-        places.add(place.isEmpty() ? "." : place);
+        entries.add(entry.isEmpty() ? "." : entry);
       }
     }
-    return places;
+    return entries;
   }
 
   private static List<String> jarsIn(Path folder) {

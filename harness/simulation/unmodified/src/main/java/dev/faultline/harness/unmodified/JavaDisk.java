@@ -78,7 +78,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     }
   }
 
-  private final RandomGenerator blackouts;
+  private final RandomGenerator crashAfterWrite;
   private final Map<Integer, OpenFile> open = new LinkedHashMap<>();
 
   /**
@@ -95,18 +95,18 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
   /**
    * Creates a disk without faults. The other parameters are those of {@link ProgramDisk}.
    *
-   * @param blackouts decides after which file change the power fails
+   * @param crashAfterWrite decides after which file change the power fails
    */
   JavaDisk(
       Path directory,
       RandomGenerator random,
-      RandomGenerator blackouts,
+      RandomGenerator crashAfterWrite,
       SimulatorFaultRates world,
       boolean tracksWrites,
       Runnable onPowerLoss)
       throws IOException {
     super(directory, DataFile::new, random, world, tracksWrites, onPowerLoss);
-    this.blackouts = blackouts;
+    this.crashAfterWrite = crashAfterWrite;
   }
 
   static Path link(int descriptor) {
@@ -306,13 +306,13 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    */
   @Override
   public void afterChange(String path) {
-    double share = world().share(SimulatorFault.BLACKOUT);
+    double share = world().rate(SimulatorFault.BLACKOUT);
     if (share == 0) {
       return;
     }
     String kind = Path.of(path).getFileName().toString().replaceAll("\\d+", "#");
     int before = changes.merge(kind, 1, Integer::sum) - 1;
-    if (blackouts.nextDouble() < share / (1 + before / HALVING_CHANGES)) {
+    if (crashAfterWrite.nextDouble() < share / (1 + before / HALVING_CHANGES)) {
       requestPowerLoss();
       sleepUntil(System.nanoTime() + POWER_FAILURE_NANOS);
     }
@@ -354,7 +354,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
     syncs++;
     countSync();
     long stallNanos =
-        world().brings(SimulatorFault.STALL, random())
+        world().occurs(SimulatorFault.STALL, random())
             ? stall(random().nextLong(LONGEST_STALL_NANOS))
             : 0;
     long endNanos = System.nanoTime() + random().nextLong(world().syncNanos()) + 1 + stallNanos;

@@ -55,7 +55,7 @@ final class JavaKernel implements Kernel {
   private static final int VERB = "get".length();
 
   /** The size in bytes of each of the two fields of a {@code struct iovec}. */
-  private static final int WORD = 8;
+  private static final int IOVEC_FIELD_BYTES = 8;
 
   /**
    * The level and option number of each socket option that has dedicated native methods in the JDK.
@@ -373,8 +373,8 @@ final class JavaKernel implements Kernel {
   private static long transfer(long list, int count, Transfer transfer) throws IOException {
     long sum = 0;
     for (int i = 0; i < count; i++) {
-      long entry = list + 2L * WORD * i;
-      int length = Math.toIntExact(Jdk.word(entry + WORD));
+      long entry = list + 2L * IOVEC_FIELD_BYTES * i;
+      int length = Math.toIntExact(Jdk.word(entry + IOVEC_FIELD_BYTES));
       int done = length == 0 ? 0 : transfer.of(Jdk.word(entry), length);
       if (done < 0) {
         return sum == 0 ? done : sum;
@@ -557,7 +557,7 @@ final class JavaKernel implements Kernel {
   @Override
   public int count(int file) throws IOException {
     ((EventFd) files.get(file)).set();
-    return WORD;
+    return IOVEC_FIELD_BYTES;
   }
 
   // Polling and epoll.

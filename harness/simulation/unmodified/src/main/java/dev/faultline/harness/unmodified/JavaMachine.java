@@ -51,11 +51,11 @@ final class JavaMachine implements NodeMachine {
         new JavaDisk(
             setup.folder(),
             around.seed().fork("disk of " + setup.node()).random(),
-            around.chance("blackouts of " + setup.node()),
+            around.randomStream("blackouts of " + setup.node()),
             around.settings().calm(),
             around.breaksDisks()
-                || around.settings().share(SimulatorFault.FLICKER) > 0
-                || around.settings().share(SimulatorFault.BLACKOUT) > 0,
+                || around.settings().rate(SimulatorFault.FLICKER) > 0
+                || around.settings().rate(SimulatorFault.BLACKOUT) > 0,
             setup.powerFails());
     disk.trace(setup.node(), around, world::now);
   }
@@ -152,7 +152,7 @@ final class JavaMachine implements NodeMachine {
   }
 
   @Override
-  public void become(SimulatorFaultRates settings) {
+  public void setFaultRates(SimulatorFaultRates settings) {
     try {
       disk.applySettings(settings);
     } catch (IOException e) {

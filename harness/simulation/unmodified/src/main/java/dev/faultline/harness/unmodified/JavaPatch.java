@@ -163,7 +163,7 @@ final class JavaPatch {
             JavaPatch.class,
             JdkAccessors.class,
             MethodEntryHooks.class,
-            KeptMonitors.class,
+            MonitorLocals.class,
             ManagementPatch.class,
             ClassMetadata.class,
             Rewriter.class,

@@ -59,14 +59,14 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   private static final int POOL_THREADS = 2;
 
   /** The slots in use by live processes. Slot 0 is reserved for code outside the simulation. */
-  private static final BitSet PLACES = BitSet.valueOf(new long[] {1});
+  private static final BitSet USED_SLOTS = BitSet.valueOf(new long[] {1});
 
   private final String name;
   private final SharedLoader loader;
   private final boolean hasPreview;
 
   /** This process's slot: its index into the per-process static state of shared classes. */
-  private final int place;
+  private final int slot;
 
   private final Properties properties;
   private final Map<String, String> environment;
@@ -116,11 +116,11 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     this.name = name;
     this.loader = SharedLoader.of(command.classPath(), command.assertions());
     this.hasPreview = command.hasPreview();
-    this.place = PLACES.nextClearBit(0);
-    if (place >= Statics.PROCESSES) {
+    this.slot = USED_SLOTS.nextClearBit(0);
+    if (slot >= Statics.PROCESSES) {
       throw new IOException("a simulation has " + (Statics.PROCESSES - 1) + " processes at most");
     }
-    PLACES.set(place);
+    USED_SLOTS.set(slot);
     this.environment = command.environment();
     this.folder = folder.toAbsolutePath().normalize();
     this.disk = disk;
@@ -148,8 +148,8 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
   }
 
   /** Opens a package of the JDK, such as {@code java.base/java.nio}, to all programs. */
-  private static void open(String place) {
-    String[] names = place.split("/", -1);
+  private static void open(String modulePackage) {
+    String[] names = modulePackage.split("/", -1);
     ModuleLayer.boot()
         .findModule(names[0])
         .filter(module -> names.length == 2 && module.getPackages().contains(names[1]))
@@ -161,8 +161,8 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
     return name;
   }
 
-  int place() {
-    return place;
+  int slot() {
+    return slot;
   }
 
   @Override
@@ -351,8 +351,8 @@ final class JavaProcess implements Hooks.SimulatedProcess, Owner {
       held.clear();
       locked.forEach(JavaProcess::releaseLocks);
       output.close();
-      Statics.forget(place);
-      PLACES.clear(place);
+      Statics.forget(slot);
+      USED_SLOTS.clear(slot);
     }
   }
 

@@ -41,11 +41,11 @@ final class JavaRandomness {
     try {
       // Each has one generator per JVM.
       for (Class<?> math : List.of(Math.class, StrictMath.class)) {
-        Field kept =
+        Field generatorField =
             Class.forName(math.getName() + "$RandomNumberGeneratorHolder")
                 .getDeclaredField("randomNumberGenerator");
-        kept.setAccessible(true);
-        ((Random) kept.get(null)).setSeed(seed);
+        generatorField.setAccessible(true);
+        ((Random) generatorField.get(null)).setSeed(seed);
       }
       set(Random.class, "seedUniquifier", seed | 1);
       set(ThreadLocalRandom.class, "seeder", seed);

@@ -41,7 +41,7 @@ final class JavaWorld implements Hooks.World {
    */
   private static final long SLICE_NANOS = 2_000;
 
-  private static final long LOOK_NANOS = 50;
+  private static final long CLOCK_READ_NANOS = 50;
 
   /**
    * The number of steps after which a thread that has not blocked is preempted. Each step counts as
@@ -66,7 +66,7 @@ final class JavaWorld implements Hooks.World {
   private final RandomGenerator random;
   private final long seed;
   private final NodeWatch watch;
-  private final Absences absences;
+  private final ThreadStalls threadStalls;
 
   /** All threads that have not terminated. */
   private final Set<SimulatedThread> alive = new LinkedHashSet<>();
@@ -94,7 +94,7 @@ final class JavaWorld implements Hooks.World {
   private boolean isTurnDue;
 
   /** The virtual time that clock reads have consumed in the current slice. */
-  private long lookedNanos;
+  private long clockReadNanos;
 
   private long busyUntilNanos;
 
@@ -109,7 +109,7 @@ final class JavaWorld implements Hooks.World {
    *
    * @param random chooses the next thread to run
    * @param seed the seed for the threads' random number generators
-   * @param absences decides when server threads stall
+   * @param threadStalls decides when server threads stall
    * @param watch notified of each context switch
    */
   JavaWorld(
@@ -117,13 +117,13 @@ final class JavaWorld implements Hooks.World {
       JavaKernel kernel,
       RandomGenerator random,
       long seed,
-      Absences absences,
+      ThreadStalls threadStalls,
       NodeWatch watch) {
     this.scheduler = scheduler;
     this.kernel = kernel;
     this.random = random;
     this.seed = seed;
-    this.absences = absences;
+    this.threadStalls = threadStalls;
     this.watch = watch;
     if (watch instanceof Tracer tracer) {
       tracer.addStackSource(() -> running == null ? List.of() : JavaStacks.current());
@@ -168,7 +168,7 @@ final class JavaWorld implements Hooks.World {
     boolean isAtMonitor;
 
     /** The duration of the stall that begins when this thread yields, or 0 for none. */
-    long awayNanos;
+    long stallNanos;
 
     /** The saved value of {@link Statics#loading} while this thread is not running. */
     int loading;
@@ -196,9 +196,9 @@ final class JavaWorld implements Hooks.World {
         return;
       }
       slice = continuation;
-      if (awayNanos > 0) {
-        alarm = scheduler.at(now() + awayNanos, () -> beReady(this));
-        awayNanos = 0;
+      if (stallNanos > 0) {
+        alarm = scheduler.at(now() + stallNanos, () -> beReady(this));
+        stallNanos = 0;
       } else if (!equals(heldUp)) {
         beReady(this);
       }
@@ -277,10 +277,10 @@ final class JavaWorld implements Hooks.World {
   }
 
   /** Applies the preemption and stall rates in {@code settings}. */
-  void become(SimulatorFaultRates settings) {
-    races = settings.share(SimulatorFault.RACE);
-    Statics.countPlain = settings.share(SimulatorFault.STATICS) > 0;
-    absences.become(settings.share(SimulatorFault.ABSENCE) > 0 || Statics.countPlain);
+  void setFaultRates(SimulatorFaultRates settings) {
+    races = settings.rate(SimulatorFault.RACE);
+    Statics.countPlain = settings.rate(SimulatorFault.STATICS) > 0;
+    threadStalls.setEnabled(settings.rate(SimulatorFault.ABSENCE) > 0 || Statics.countPlain);
   }
 
   /** Returns the step budget of the next slice. Client threads are never preempted. */
@@ -289,34 +289,34 @@ final class JavaWorld implements Hooks.World {
       return Integer.MAX_VALUE;
     }
     int most = races == 0 ? MAX_STEPS : 1 + random.nextInt((int) Math.min(MAX_STEPS, 2 / races));
-    return absences.begin(most, now());
+    return threadStalls.begin(most, now());
   }
 
   @Override
   @SuppressWarnings("ThreadPriorityCheck") // Yielding is the purpose of this method.
-  public void giveWay() {
-    long awayNanos = Statics.loading == 0 ? absences.nanos(now()) : 0;
-    absences.end(0);
-    if (races == 0 && awayNanos == 0) {
-      lookedNanos += MAX_STEPS; // Lets time advance for a thread that busy-waits.
+  public void maybePreempt() {
+    long stallNanos = Statics.loading == 0 ? threadStalls.nanos(now()) : 0;
+    threadStalls.end(0);
+    if (races == 0 && stallNanos == 0) {
+      clockReadNanos += MAX_STEPS; // Lets time advance for a thread that busy-waits.
     }
     Statics.countSteps(steps(process())); // In case a native frame prevents the yield.
     if (Statics.loading == 0) {
       if (watch.observesThreads()) {
-        String place = Loop.place(new Throwable().getStackTrace());
+        String location = Loop.location(new Throwable().getStackTrace());
         watch.happened(
-            new NodeEvent.LostTurn(now(), process().name(), running().numbered(), place));
+            new NodeEvent.LostTurn(now(), process().name(), running().numbered(), location));
       }
-      running().awayNanos = awayNanos;
+      running().stallNanos = stallNanos;
       Thread.yield();
-      running().awayNanos = 0; // In case the thread could not yield.
+      running().stallNanos = 0; // In case the thread could not yield.
     }
   }
 
   private void beginSlice(SimulatedThread next) {
     emitScheduled(next);
     running = next;
-    Statics.process = next.process.place();
+    Statics.process = next.process.slot();
     Statics.loading = next.loading;
     Statics.loaders = next.loaders;
     Statics.countSteps(steps(next.process));
@@ -328,8 +328,8 @@ final class JavaWorld implements Hooks.World {
    */
   private void endSlice() {
     busyUntilNanos = now();
-    lookedNanos = 0;
-    absences.end(Statics.loaders == 0 ? Statics.steps : Statics.stepsAfterLoading);
+    clockReadNanos = 0;
+    threadStalls.end(Statics.loaders == 0 ? Statics.steps : Statics.stepsAfterLoading);
     running().loading = Statics.loading;
     running().loaders = Statics.loaders;
     running = null;
@@ -521,7 +521,7 @@ final class JavaWorld implements Hooks.World {
 
   /** Returns the event loop's time plus the elapsed part of the current slice, in nanoseconds. */
   long now() {
-    return scheduler.nowNanos() + lookedNanos;
+    return scheduler.nowNanos() + clockReadNanos;
   }
 
   @Override
@@ -540,8 +540,8 @@ final class JavaWorld implements Hooks.World {
    * reading the clock is busy-waiting.
    */
   @Override
-  public void look() {
-    lookedNanos += LOOK_NANOS + lookedNanos / 1_024;
+  public void chargeClockRead() {
+    clockReadNanos += CLOCK_READ_NANOS + clockReadNanos / 1_024;
   }
 
   /**
@@ -700,7 +700,7 @@ final class JavaWorld implements Hooks.World {
    * task's result on the event loop, so that code outside the simulated processes can use it.
    */
   @SuppressWarnings("CatchThrowable") // It is passed to the caller.
-  <T> CompletionStage<T> ask(JavaProcess process, Callable<CompletionStage<T>> task) {
+  <T> CompletionStage<T> callAsync(JavaProcess process, Callable<CompletionStage<T>> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     spawn(
         process,
@@ -730,7 +730,7 @@ final class JavaWorld implements Hooks.World {
    * @throws IllegalStateException if the task blocks
    */
   @SuppressWarnings("CatchThrowable") // It is rethrown to the caller.
-  <T> T askNow(JavaProcess process, Callable<T> task) {
+  <T> T callNow(JavaProcess process, Callable<T> task) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     SimulatedThread thread =
         begin(

@@ -71,8 +71,8 @@ final class Loop extends ProgramLoop {
   }
 
   @Override
-  protected String describePlace(StackTraceElement[] trace) {
-    return place(trace);
+  protected String describeLocation(StackTraceElement[] trace) {
+    return location(trace);
   }
 
   /**
@@ -91,7 +91,7 @@ final class Loop extends ProgramLoop {
   /**
    * Returns the innermost frame of a stack trace that belongs to neither the JDK nor the simulator.
    */
-  static String place(StackTraceElement[] trace) {
+  static String location(StackTraceElement[] trace) {
     for (StackTraceElement frame : trace) {
       if (frame.getModuleName() == null
           && !frame.getClassName().startsWith(Loop.class.getPackageName())

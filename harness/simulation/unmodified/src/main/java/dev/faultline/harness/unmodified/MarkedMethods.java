@@ -22,7 +22,7 @@ final class MarkedMethods extends ClassVisitor {
   /**
    * The index of each method in the coverage array, by qualified name. Overloads share an index.
    */
-  private static final Map<String, Integer> PLACES = new LinkedHashMap<>();
+  private static final Map<String, Integer> INDEXES = new LinkedHashMap<>();
 
   private final String owner;
 
@@ -34,15 +34,15 @@ final class MarkedMethods extends ClassVisitor {
   /** Returns the methods of all loaded server classes, each mapped to whether it has run. */
   static SortedMap<String, Boolean> all() {
     SortedMap<String, Boolean> all = new TreeMap<>();
-    synchronized (PLACES) {
-      PLACES.forEach((name, place) -> all.put(name, Reached.MARKS[place] != 0));
+    synchronized (INDEXES) {
+      INDEXES.forEach((name, index) -> all.put(name, Reached.MARKS[index] != 0));
     }
     return all;
   }
 
-  private static int place(String method) {
-    synchronized (PLACES) {
-      return PLACES.computeIfAbsent(method, unused -> PLACES.size());
+  private static int indexOf(String method) {
+    synchronized (INDEXES) {
+      return INDEXES.computeIfAbsent(method, unused -> INDEXES.size());
     }
   }
 
@@ -55,15 +55,15 @@ final class MarkedMethods extends ClassVisitor {
       String @Nullable [] exceptions) {
     MethodVisitor next = super.visitMethod(access, name, descriptor, signature, exceptions);
     int without = Opcodes.ACC_ABSTRACT | Opcodes.ACC_NATIVE | Opcodes.ACC_SYNTHETIC;
-    int place = (access & without) == 0 && name.charAt(0) != '<' ? place(owner + "." + name) : -1;
-    return place < 0 || place >= Reached.MOST
+    int index = (access & without) == 0 && name.charAt(0) != '<' ? indexOf(owner + "." + name) : -1;
+    return index < 0 || index >= Reached.MOST
         ? next
         : new MethodVisitor(Opcodes.ASM9, next) {
           @Override
           public void visitCode() {
             super.visitCode();
             super.visitFieldInsn(Opcodes.GETSTATIC, REACHED, "MARKS", "[B");
-            super.visitLdcInsn(place);
+            super.visitLdcInsn(index);
             super.visitInsn(Opcodes.ICONST_1);
             super.visitInsn(Opcodes.BASTORE);
           }

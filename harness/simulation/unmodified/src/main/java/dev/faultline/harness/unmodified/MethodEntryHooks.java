@@ -30,11 +30,11 @@ final class MethodEntryHooks {
           IF_BACKED java.lang.Thread.isInterrupted() isInterrupted 0
           IF_BACKED java.lang.Thread.alive() alive 0
           IF_BACKED java.lang.Thread.threadState() threadState 0
-          TELLS java.lang.Thread.setContextClassLoader(ClassLoader) setContextClassLoader 0 1
+          NOTIFIES java.lang.Thread.setContextClassLoader(ClassLoader) setContextClassLoader 0 1
           ON_LOOP java.lang.Thread$ThreadIdentifiers.next() threadId
           CHANGES java.util.concurrent.locks.LockSupport.unpark(Thread) backingOrSelf 0
           CHANGES java.lang.VirtualThread.<init>(Executor,String,int,Runnable) schedulerOfNew 1
-          TELLS java.lang.VirtualThread.start(ThreadContainer) starting 0
+          NOTIFIES java.lang.VirtualThread.start(ThreadContainer) starting 0
           ANSWERS java.lang.VirtualThread.schedule(Runnable,long,TimeUnit) schedule 0 1 2 4
           REPLACES java.lang.VirtualThread.unblockVirtualThreads() unblockVirtualThreads
           REPLACES java.lang.VirtualThread.parkOnCarrierThread(boolean,long) parkOnCarrierThread 0 1 2
@@ -48,21 +48,21 @@ final class MethodEntryHooks {
           REPLACES java.net.URL.setURLStreamHandlerFactory(URLStreamHandlerFactory) setUrlFactory 0
           ANSWERS java.net.URL.getURLStreamHandler(String) urlHandler 0
           # Classes that are loaded.
-          TELLS java.lang.ClassLoader.loadClass(String,boolean) beforeClass 0 1
+          NOTIFIES java.lang.ClassLoader.loadClass(String,boolean) beforeClass 0 1
           THEN java.lang.ClassLoader.<init>(Void,String,ClassLoader) loaderMade 0
           ANSWERS java.lang.ClassLoader.getClassLoadingLock(String) lockOfLoader 0
           ANSWERS java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) defined 0 2 3 4
-          ANSWERS java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) definedBeside 1 0
-          CHANGES java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) defineBeside 1 0
+          ANSWERS java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) definedViaLookup 1 0
+          CHANGES java.lang.invoke.MethodHandles$Lookup.defineClass(byte[]) defineViaLookup 1 0
           CHANGES_PART java.lang.ClassLoader.defineClass(String,byte[],int,int,ProtectionDomain) define 0 1 2 3 4
           ANSWERS java.lang.Class.getEnumConstantsShared() enumConstants 0
           ANSWERS java.lang.Class.enumConstantDirectory() enumDirectory 0
           # Static fields: reflection has its handles from here too.
           ANSWERS java.lang.invoke.MethodHandles$Lookup.getDirectFieldCommon(byte,Class,MemberName) staticHandle 1 3
           ANSWERS java.lang.invoke.VarHandles.makeFieldHandle(MemberName,Class,boolean) staticVariable 0
-          TELLS jdk.internal.misc.Unsafe.staticFieldOffset(Field) staticOffset 1
+          NOTIFIES jdk.internal.misc.Unsafe.staticFieldOffset(Field) staticOffset 1
           # What the collector takes.
-          TELLS java.util.WeakHashMap.put(Object,Object) keep 1
+          NOTIFIES java.util.WeakHashMap.put(Object,Object) keep 1
           REPLACES java.nio.Bits.reserveMemory(long,long) reserveMemory 0 2
           # Chance.
           ON_LOOP java.util.Random.seedUniquifier() seed
@@ -74,7 +74,7 @@ final class MethodEntryHooks {
           SIMULATED java.lang.Runtime.removeShutdownHook(Thread) removeExitHook 1
           ANSWERS jdk.internal.misc.Signal.handle(Signal,Signal$Handler) signalHandler 0 1
           REPLACES jdk.internal.misc.Signal.raise(Signal) raise 0
-          TELLS java.lang.ProcessImpl.start(String[],Map,String,ProcessBuilder$Redirect[],boolean) refuseProgram
+          NOTIFIES java.lang.ProcessImpl.start(String[],Map,String,ProcessBuilder$Redirect[],boolean) refuseProgram
           REPLACES java.lang.ProcessHandleImpl.destroyProcess(boolean) isSimulated
           # Only the machine's own kernel could send a file to a socket by itself.
           REPLACES sun.nio.ch.UnixFileDispatcherImpl.canTransferToDirectly(SelectableChannel) isSimulated
@@ -100,7 +100,7 @@ final class MethodEntryHooks {
 
   private enum How {
     /** The hook is only notified, and the method continues. */
-    TELLS,
+    NOTIFIES,
     /**
      * The hook is called when the method returns, with the values that the variables have at that
      * point.
@@ -174,7 +174,7 @@ final class MethodEntryHooks {
       for (Entry entry : entries) {
         Label on = new Label();
         switch (entry.how()) {
-          case TELLS -> call(entry);
+          case NOTIFIES -> call(entry);
           case THEN -> {} // See visitInsn.
           case CHANGES -> {
             call(entry);

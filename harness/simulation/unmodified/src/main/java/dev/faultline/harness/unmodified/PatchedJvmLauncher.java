@@ -46,7 +46,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
           "java.net.http/jdk.internal.net.http");
 
   /** Prefixes of the heap and JIT options that the child JVM inherits from this one. */
-  private static final List<String> HANDED_ON =
+  private static final List<String> INHERITED_OPTIONS =
       List.of("-Xm", "-XX:TieredStopAtLevel=", "-XX:CompileThresholdScaling=");
 
   /** Creates an instance. Called by ServiceLoader. */
@@ -120,7 +120,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
       command.add("-XX:CompileThresholdScaling=0.1");
     }
     ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-        .filter(own -> HANDED_ON.stream().anyMatch(own::startsWith))
+        .filter(own -> INHERITED_OPTIONS.stream().anyMatch(own::startsWith))
         .forEach(command::add);
     // Build tools set these without command-line options.
     System.getProperties().stringPropertyNames().stream()
@@ -149,7 +149,7 @@ public final class PatchedJvmLauncher implements PatchedJvm {
           .sorted()
           .toList();
     } catch (IOException e) {
-      throw unwritten(e);
+      throw writeFailure(e);
     }
   }
 
@@ -165,11 +165,11 @@ public final class PatchedJvmLauncher implements PatchedJvm {
           "Use another release of Java " + FEATURE + ", or --cluster process.",
           e);
     } catch (IOException e) {
-      throw unwritten(e);
+      throw writeFailure(e);
     }
   }
 
-  private static EnvironmentException unwritten(IOException e) {
+  private static EnvironmentException writeFailure(IOException e) {
     return new EnvironmentException(
         "cannot write the instrumented JDK classes to " + FileTree.cache() + ": " + e,
         "Make the directory writable, or set XDG_CACHE_HOME to another one.",

@@ -207,13 +207,14 @@ final class Rewriter implements Hooks.Definer {
       ClassReader reader,
       ClassMetadata self,
       ClassMetadata.Lookup others,
-      boolean looks,
+      boolean chargesClockReads,
       boolean isOfServer) {
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
     ClassVisitor last = isOfServer ? new MarkedMethods(self.name, writer) : writer;
-    Map<String, KeptMonitors> monitors = KeptMonitors.of(reader);
+    Map<String, MonitorLocals> monitors = MonitorLocals.of(reader);
     reader.accept(
-        new SharedClass(hooked(last, new AtomicBoolean(), looks), self, others, monitors),
+        new SharedClass(
+            hooked(last, new AtomicBoolean(), chargesClockReads), self, others, monitors),
         monitors.isEmpty() ? 0 : ClassReader.EXPAND_FRAMES);
     return writer.toByteArray();
   }
@@ -305,18 +306,20 @@ final class Rewriter implements Hooks.Definer {
    * Redirects the calls in a class outside java.base. Returns {@code bytes} itself if there are
    * none.
    *
-   * @param looks whether reading a clock advances virtual time. This is false for JDK classes,
-   *     which are initialized once per JVM, so that only the first run would spend that time.
+   * @param chargesClockReads whether reading a clock advances virtual time. This is false for JDK
+   *     classes, which are initialized once per JVM, so that only the first run would spend that
+   *     time.
    */
-  static byte[] outsideOfBase(byte[] bytes, boolean looks) {
+  static byte[] outsideOfBase(byte[] bytes, boolean chargesClockReads) {
     ClassReader reader = new ClassReader(bytes);
     ClassWriter writer = new ClassWriter(reader, ClassWriter.COMPUTE_MAXS);
     AtomicBoolean changed = new AtomicBoolean();
-    reader.accept(hooked(writer, changed, looks), 0);
+    reader.accept(hooked(writer, changed, chargesClockReads), 0);
     return changed.get() ? writer.toByteArray() : bytes;
   }
 
-  private static ClassVisitor hooked(ClassVisitor next, AtomicBoolean changed, boolean looks) {
+  private static ClassVisitor hooked(
+      ClassVisitor next, AtomicBoolean changed, boolean chargesClockReads) {
     return new ClassVisitor(Opcodes.ASM9, next) {
       @Override
       public MethodVisitor visitMethod(
@@ -326,18 +329,22 @@ final class Rewriter implements Hooks.Definer {
           @Nullable String signature,
           String @Nullable [] exceptions) {
         return outer(
-            super.visitMethod(access, name, descriptor, signature, exceptions), changed, looks);
+            super.visitMethod(access, name, descriptor, signature, exceptions),
+            changed,
+            chargesClockReads);
       }
     };
   }
 
   /** Returns a visitor that redirects the calls in a method outside java.base. */
-  private static MethodVisitor outer(MethodVisitor next, AtomicBoolean changed, boolean looks) {
+  private static MethodVisitor outer(
+      MethodVisitor next, AtomicBoolean changed, boolean chargesClockReads) {
     return new HookedMethod(next, changed) {
       @Override
       public void visitMethodInsn(
           int opcode, String owner, String name, String descriptor, boolean isInterface) {
-        Handle standIn = standIn(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor, looks);
+        Handle standIn =
+            standIn(opcode == Opcodes.INVOKESTATIC, owner, name, descriptor, chargesClockReads);
         if (standIn != null && !isOfSuperclass(opcode, name)) {
           hook(standIn.getName(), standIn.getDesc());
           return;
@@ -362,7 +369,7 @@ final class Rewriter implements Hooks.Definer {
                     method.getOwner(),
                     method.getName(),
                     method.getDesc(),
-                    looks);
+                    chargesClockReads);
             if (standIn != null) {
               changed.set(true);
               hooked[i] = standIn;
@@ -384,20 +391,21 @@ final class Rewriter implements Hooks.Definer {
 
   /** Returns the hook that replaces a method, or null if there is none. */
   private static @Nullable Handle standIn(
-      boolean isStatic, String owner, String name, String descriptor, boolean looks) {
+      boolean isStatic, String owner, String name, String descriptor, boolean chargesClockReads) {
     if (!isStatic && (name + descriptor).equals("hashCode()I")) {
       return handle("hashOf", Type.getMethodDescriptor(called("hashOf")));
     }
     String hook =
         switch (owner + "." + name) {
           case "java/lang/System.identityHashCode" -> name;
-          case "java/lang/ref/Cleaner.register" -> looks ? null : "registerKept";
-          case "java/lang/System.nanoTime" -> looks ? "lookAtNanoTime" : name;
-          case "java/lang/System.currentTimeMillis" -> looks ? "lookAtCurrentTimeMillis" : name;
+          case "java/lang/ref/Cleaner.register" -> chargesClockReads ? null : "registerRetained";
+          case "java/lang/System.nanoTime" -> chargesClockReads ? "chargedNanoTime" : name;
+          case "java/lang/System.currentTimeMillis" ->
+              chargesClockReads ? "chargedCurrentTimeMillis" : name;
           default ->
               (isStatic && THREADS.contains(name + descriptor))
                       || (OF_PROCESS.contains(owner + "." + name)
-                          && (looks || !OF_SERVERS.contains(name)))
+                          && (chargesClockReads || !OF_SERVERS.contains(name)))
                   ? name
                   : null;
         };

@@ -45,7 +45,7 @@ final class SharedClass extends ClassVisitor {
 
   final ClassMetadata self;
   final ClassMetadata.Lookup others;
-  private final Map<String, KeptMonitors> monitors;
+  private final Map<String, MonitorLocals> monitors;
 
   /**
    * The generated static initializer, which allocates the per-process arrays. Null if the class has
@@ -60,7 +60,7 @@ final class SharedClass extends ClassVisitor {
       ClassVisitor next,
       ClassMetadata self,
       ClassMetadata.Lookup others,
-      Map<String, KeptMonitors> monitors) {
+      Map<String, MonitorLocals> monitors) {
     super(Opcodes.ASM9, next);
     this.self = self;
     this.others = others;
@@ -135,7 +135,7 @@ final class SharedClass extends ClassVisitor {
     String type = arrayType(descriptor);
     declare(array, type, access & seenBy);
     arrays.visitIntInsn(Opcodes.BIPUSH, isReference(descriptor) ? 'L' : descriptor.charAt(0));
-    Rewriter.call(arrays, "places");
+    Rewriter.call(arrays, "newSlots");
     arrays.visitTypeInsn(Opcodes.CHECKCAST, type);
     arrays.visitFieldInsn(Opcodes.PUTSTATIC, self.name, array, type);
     return super.visitField(access, name, descriptor, signature, value); // Kept for reflection.

@@ -105,11 +105,11 @@ final class SharedLoader extends URLClassLoader {
     return classPath.stream().map(SharedLoader::url).toArray(URL[]::new);
   }
 
-  private static URL url(String place) {
+  private static URL url(String location) {
     try {
-      return new File(place).toURI().toURL();
+      return new File(location).toURI().toURL();
     } catch (MalformedURLException e) {
-      throw new IllegalArgumentException(place, e);
+      throw new IllegalArgumentException(location, e);
     }
   }
 
@@ -185,12 +185,12 @@ final class SharedLoader extends URLClassLoader {
       if (above == null && loader.getParent().getResource(file) != null) {
         return Optional.empty(); // The parent loads it, so it is not shared.
       }
-      URL place =
+      URL location =
           loader instanceof URLClassLoader own ? own.findResource(file) : loader.getResource(file);
-      if (place == null) {
+      if (location == null) {
         return Optional.empty();
       }
-      try (InputStream in = place.openStream()) {
+      try (InputStream in = location.openStream()) {
         return Optional.of(new ClassMetadata(in.readAllBytes(), this));
       } catch (IOException e) {
         throw new UncheckedIOException(e);

@@ -66,49 +66,49 @@ final class SharedMethod extends MethodVisitor {
   private final ClassMetadata.Lookup others;
 
   /** The method's monitor variables, or null if it uses no monitors. */
-  private final @Nullable KeptMonitors monitors;
+  private final @Nullable MonitorLocals monitors;
 
   private final boolean isStatic;
-  private final boolean isLocked;
-  private final boolean begins;
+  private final boolean isSynchronized;
+  private final boolean triggersInitialization;
 
   /**
    * Whether the class is certain to be initialized whenever this code runs. Having an instance is
    * no proof, because the harness creates some objects on behalf of its processes.
    */
-  private final boolean isSure;
+  private final boolean isKnownInitialized;
 
   private final Label locked = new Label();
-  private final Set<Label> passed = new HashSet<>();
+  private final Set<Label> visitedLabels = new HashSet<>();
 
   SharedMethod(
       SharedClass owner,
       MethodVisitor next,
-      @Nullable KeptMonitors monitors,
+      @Nullable MonitorLocals monitors,
       int access,
-      boolean begins,
-      boolean isSure) {
+      boolean triggersInitialization,
+      boolean isKnownInitialized) {
     super(Opcodes.ASM9, next);
     this.owner = owner;
     this.self = owner.self;
     this.others = owner.others;
     this.monitors = monitors;
     this.isStatic = SharedClass.is(access, Opcodes.ACC_STATIC);
-    this.isLocked = SharedClass.is(access, Opcodes.ACC_SYNCHRONIZED);
-    this.begins = begins;
-    this.isSure = isSure;
+    this.isSynchronized = SharedClass.is(access, Opcodes.ACC_SYNCHRONIZED);
+    this.triggersInitialization = triggersInitialization;
+    this.isKnownInitialized = isKnownInitialized;
   }
 
   @Override
   public void visitCode() {
     super.visitCode();
     if (monitors != null) {
-      monitors.begin(mv);
+      monitors.emitInitialization(mv);
     }
-    if (begins) {
+    if (triggersInitialization) {
       SharedClass.use(mv, self);
     }
-    if (isLocked) {
+    if (isSynchronized) {
       if (isStatic) {
         SharedClass.pushHelper(mv, self);
         Rewriter.call(mv, "monitorOfClass");
@@ -132,20 +132,20 @@ final class SharedMethod extends MethodVisitor {
 
   @Override
   public void visitLabel(Label label) {
-    passed.add(label);
+    visitedLabels.add(label);
     super.visitLabel(label);
   }
 
   @Override
   public void visitJumpInsn(int opcode, Label label) {
-    if (passed.contains(label)) {
-      step();
+    if (visitedLabels.contains(label)) {
+      emitPreemptionPoint();
     }
     super.visitJumpInsn(opcode, label);
   }
 
   /** Emits a preemption point. */
-  private void step() {
+  private void emitPreemptionPoint() {
     Rewriter.call(mv, "step");
   }
 
@@ -156,20 +156,20 @@ final class SharedMethod extends MethodVisitor {
   }
 
   /**
-   * Emits code that replaces the object on the stack with the monitor to enter, if {@code isTaken},
+   * Emits code that replaces the object on the stack with the monitor to enter, if {@code isEnter},
    * or to exit.
    */
-  private void monitor(boolean isTaken) {
-    int kept = Objects.requireNonNull(monitors).next();
-    if (isTaken || kept < 0) {
+  private void monitor(boolean isEnter) {
+    int monitorLocal = Objects.requireNonNull(monitors).next();
+    if (isEnter || monitorLocal < 0) {
       Rewriter.call(mv, "monitor");
     }
-    if (isTaken) {
+    if (isEnter) {
       Rewriter.call(mv, "whenFree");
     }
-    if (kept >= 0) {
-      super.visitInsn(isTaken ? Opcodes.DUP : Opcodes.POP);
-      super.visitVarInsn(isTaken ? Opcodes.ASTORE : Opcodes.ALOAD, kept);
+    if (monitorLocal >= 0) {
+      super.visitInsn(isEnter ? Opcodes.DUP : Opcodes.POP);
+      super.visitVarInsn(isEnter ? Opcodes.ASTORE : Opcodes.ALOAD, monitorLocal);
     }
   }
 
@@ -177,7 +177,7 @@ final class SharedMethod extends MethodVisitor {
   public void visitInsn(int opcode) {
     if (opcode == Opcodes.MONITORENTER || opcode == Opcodes.MONITOREXIT) {
       monitor(opcode == Opcodes.MONITORENTER);
-    } else if (isLocked && opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
+    } else if (isSynchronized && opcode >= Opcodes.IRETURN && opcode <= Opcodes.RETURN) {
       unlock();
     }
     super.visitInsn(opcode);
@@ -185,7 +185,7 @@ final class SharedMethod extends MethodVisitor {
 
   @Override
   public void visitMaxs(int stack, int locals) {
-    if (isLocked) {
+    if (isSynchronized) {
       Label failed = new Label();
       super.visitTryCatchBlock(locked, failed, failed, null);
       super.visitLabel(failed);
@@ -216,7 +216,7 @@ final class SharedMethod extends MethodVisitor {
       Rewriter.call(mv, "waitOnMonitor"); // The receiver is too deep in the stack to be replaced.
       return;
     }
-    if (isOfMonitor(name + descriptor)
+    if (isMonitorMethod(name + descriptor)
         && (owner.equals("java/lang/Object") || owner.equals("java/lang/Thread"))) {
       boolean isTimed = descriptor.equals("(J)V");
       if (isTimed) {
@@ -230,7 +230,7 @@ final class SharedMethod extends MethodVisitor {
       }
     }
     if (owner.startsWith(CONCURRENT)) {
-      step();
+      emitPreemptionPoint();
     }
     if (opcode != Opcodes.INVOKESPECIAL && computes(owner, name, descriptor)) {
       Rewriter.call(mv, name);
@@ -317,7 +317,7 @@ final class SharedMethod extends MethodVisitor {
         && (owner.equals("java/util/Map") || owner.startsWith(CONCURRENT));
   }
 
-  private static boolean isOfMonitor(String method) {
+  private static boolean isMonitorMethod(String method) {
     return switch (method) {
       case "wait()V", "wait(J)V", "notify()V", "notifyAll()V", HOLDS_LOCK -> true;
       default -> false;
@@ -327,13 +327,15 @@ final class SharedMethod extends MethodVisitor {
   @Override
   public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
     boolean isStatic = opcode == Opcodes.GETSTATIC || opcode == Opcodes.PUTSTATIC;
-    ClassMetadata named = others.apply(owner);
-    if (named != null && named.isVolatile(name + descriptor)) {
-      step();
+    ClassMetadata accessibleSupertype = others.apply(owner);
+    if (accessibleSupertype != null && accessibleSupertype.isVolatile(name + descriptor)) {
+      emitPreemptionPoint();
     }
     ClassMetadata declaring =
-        named == null || !isStatic ? null : named.declaring(name + descriptor);
-    if (named == null
+        accessibleSupertype == null || !isStatic
+            ? null
+            : accessibleSupertype.declaring(name + descriptor);
+    if (accessibleSupertype == null
         || declaring == null
         || !declaring.isInitialized()
         || declaring.constants.contains(name + descriptor)) {
@@ -343,23 +345,23 @@ final class SharedMethod extends MethodVisitor {
     if (declaring.plain.contains(name + descriptor)) {
       Rewriter.call(mv, "plainStep");
     }
-    if (declaring != self || !isSure) {
-      SharedClass.use(mv, declaring.isVisibleTo(self) ? declaring : named);
+    if (declaring != self || !isKnownInitialized) {
+      SharedClass.use(mv, declaring.isVisibleTo(self) ? declaring : accessibleSupertype);
     }
     Type type = Type.getType(descriptor);
     String array = Statics.perProcessFieldName(name, descriptor);
     boolean isGet = opcode == Opcodes.GETSTATIC;
     super.visitFieldInsn(Opcodes.GETSTATIC, owner, array, SharedClass.arrayType(descriptor));
     if (!isGet) {
-      under(type);
+      swapBelow(type);
     }
     super.visitFieldInsn(Opcodes.GETSTATIC, SharedClass.STATICS, "process", "I");
     if (!isGet) {
-      under(type);
+      swapBelow(type);
     }
     super.visitInsn(type.getOpcode(isGet ? Opcodes.IALOAD : Opcodes.IASTORE));
     if (isGet && SharedClass.isReference(descriptor) && !descriptor.equals("Ljava/lang/Object;")) {
-      super.visitTypeInsn(Opcodes.CHECKCAST, named(type.getInternalName()));
+      super.visitTypeInsn(Opcodes.CHECKCAST, accessibleSupertype(type.getInternalName()));
     }
   }
 
@@ -367,7 +369,7 @@ final class SharedMethod extends MethodVisitor {
    * Returns the nearest superclass of {@code type}, or the type itself, that this class can access.
    * A class may read a field whose type is inaccessible to it.
    */
-  private String named(String type) {
+  private String accessibleSupertype(String type) {
     String name = type;
     for (ClassMetadata one = others.apply(name);
         one != null && !one.isVisibleTo(self);
@@ -378,7 +380,7 @@ final class SharedMethod extends MethodVisitor {
   }
 
   /** Emits code that moves the top of the stack below a value of {@code type}. */
-  private void under(Type type) {
+  private void swapBelow(Type type) {
     if (type.getSize() == 1) {
       super.visitInsn(Opcodes.SWAP);
     } else {

@@ -10,22 +10,22 @@ record SimulatedMembership(Membership own, JavaWorld world, JavaProcess harness)
 
   @Override
   public CompletionStage<Map<String, Boolean>> members(String through) {
-    return world.ask(harness, () -> own.members(through));
+    return world.callAsync(harness, () -> own.members(through));
   }
 
   @Override
   public CompletionStage<Void> remove(String through, String node) {
-    return world.ask(harness, () -> own.remove(through, node));
+    return world.callAsync(harness, () -> own.remove(through, node));
   }
 
   @Override
   public CompletionStage<Void> add(String through, String node) {
-    return world.ask(harness, () -> own.add(through, node));
+    return world.callAsync(harness, () -> own.add(through, node));
   }
 
   @Override
   public CompletionStage<Void> promote(String through, String node) {
-    return world.ask(harness, () -> own.promote(through, node));
+    return world.callAsync(harness, () -> own.promote(through, node));
   }
 
   /** Does nothing: the connections are closed when the process that owns them exits. */

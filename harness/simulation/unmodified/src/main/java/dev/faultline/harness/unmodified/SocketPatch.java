@@ -154,8 +154,8 @@ final class SocketPatch {
               String descriptor,
               @Nullable String signature,
               String @Nullable [] exceptions) {
-            String become = NATIVES.get(owner + "." + name);
-            if (become == null || (access & Opcodes.ACC_NATIVE) == 0) {
+            String replacement = NATIVES.get(owner + "." + name);
+            if (replacement == null || (access & Opcodes.ACC_NATIVE) == 0) {
               return new Calls(
                   super.visitMethod(access, name, descriptor, signature, exceptions), changed);
             }
@@ -167,7 +167,7 @@ final class SocketPatch {
                 (access & Opcodes.ACC_STATIC) == 0 ? 1 : 0,
                 name,
                 descriptor,
-                become);
+                replacement);
             // Otherwise the reader would visit the new method as if it were the native one, which
             // has no code.
             return null;
@@ -179,17 +179,17 @@ final class SocketPatch {
 
   /**
    * Generates a body for a native method that passes its arguments to the method named {@code
-   * become}.
+   * replacement}.
    *
    * @param first the local variable index of the first parameter
    */
   private static void fill(
-      MethodVisitor method, int first, String name, String descriptor, String become) {
+      MethodVisitor method, int first, String name, String descriptor, String replacement) {
     Type[] given = Type.getArgumentTypes(descriptor);
     Method called =
         Stream.of(Kernel.class, Sockets.class)
             .flatMap(type -> Arrays.stream(type.getMethods()))
-            .filter(each -> each.getName().equals(become) && takes(each, given))
+            .filter(each -> each.getName().equals(replacement) && takes(each, given))
             .findFirst()
             .orElseThrow(() -> new IllegalStateException(name + descriptor));
     boolean isStatic = Modifier.isStatic(called.getModifiers());
@@ -211,7 +211,7 @@ final class SocketPatch {
     method.visitMethodInsn(
         isStatic ? Opcodes.INVOKESTATIC : Opcodes.INVOKEINTERFACE,
         isStatic ? SOCKETS : KERNEL,
-        become,
+        replacement,
         Type.getMethodDescriptor(called),
         !isStatic);
     method.visitInsn(Type.getReturnType(descriptor).getOpcode(Opcodes.IRETURN));

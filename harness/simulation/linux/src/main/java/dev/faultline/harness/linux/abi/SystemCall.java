@@ -394,8 +394,8 @@ public enum SystemCall {
 
   /** Returns the system call with this number, or null if it is unknown. */
   public static @Nullable SystemCall of(int number) {
-    int place = number < GAP ? number : number < GAP_END ? -1 : number - GAP_END + GAP;
-    return place < 0 || place >= ALL.length ? null : ALL[place];
+    int index = number < GAP ? number : number < GAP_END ? -1 : number - GAP_END + GAP;
+    return index < 0 || index >= ALL.length ? null : ALL[index];
   }
 
   /** Returns the system call number. */

@@ -83,11 +83,12 @@ final class Credentials {
       int bits = SECBIT_NOROOT | SECBIT_NOROOT_LOCKED;
       calls.require("PR_SET_SECUREBITS", PRCTL, PR_SET_SECUREBITS, bits, 0, 0, 0);
     }
-    int kept = (int) held & (1 << CAP_DAC_OVERRIDE);
+    int retained = (int) held & (1 << CAP_DAC_OVERRIDE);
     ByteBuffer header = Structs.allocate(2 * Integer.BYTES).putInt(LINUX_CAPABILITY_VERSION_3);
-    ByteBuffer sets = Structs.allocate(6 * Integer.BYTES).putInt(kept).putInt(kept).putInt(kept);
-    calls.require(kept, CAPSET, calls.struct(header), calls.struct(sets));
-    if (kept != 0) {
+    ByteBuffer sets =
+        Structs.allocate(6 * Integer.BYTES).putInt(retained).putInt(retained).putInt(retained);
+    calls.require(retained, CAPSET, calls.struct(header), calls.struct(sets));
+    if (retained != 0) {
       calls.require(
           "PR_CAP_AMBIENT", PRCTL, PR_CAP_AMBIENT, PR_CAP_AMBIENT_RAISE, CAP_DAC_OVERRIDE, 0, 0);
     }

@@ -103,7 +103,7 @@ public final class LinuxDisk extends ProgramDisk {
    */
   public long beginSyncNanos() {
     countSync();
-    long stallNanos = world().brings(SimulatorFault.STALL, random()) ? stall(stallNanos()) : 0;
+    long stallNanos = world().occurs(SimulatorFault.STALL, random()) ? stall(stallNanos()) : 0;
     if (tracksWrites()) {
       mayLosePower();
     }

@@ -270,7 +270,7 @@ public final class ExecSetup {
   private static void patchVdso(Tracee tracee, long vdsoBase, Vdso functions) {
     functions
         .functions()
-        .forEach((name, place) -> {
+        .forEach((name, offset) -> {
           byte[] code =
               switch (name) {
                 case "__vdso_clock_gettime" -> jump(SharedPage.CLOCK_GETTIME);
@@ -281,7 +281,7 @@ public final class ExecSetup {
                 case "__vdso_getrandom" -> returnEnosys();
                 default -> new byte[0];
               };
-          tracee.patch(vdsoBase + place, code);
+          tracee.patch(vdsoBase + offset, code);
         });
   }
 
@@ -324,10 +324,10 @@ public final class ExecSetup {
     private final Tracee tracee;
     private final long entryPoint;
 
-    Calls(Tracee tracee, long place) {
+    Calls(Tracee tracee, long address) {
       this.tracee = tracee;
       this.entryPoint = tracee.get(RIP);
-      tracee.set(RIP, place + Tracee.SYSCALL_BYTES);
+      tracee.set(RIP, address + Tracee.SYSCALL_BYTES);
     }
 
     long inject(SystemCall call, long... arguments) {

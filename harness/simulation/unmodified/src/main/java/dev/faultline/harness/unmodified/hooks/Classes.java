@@ -48,9 +48,9 @@ public final class Classes {
    * Returns the possibly rewritten bytes of a generated class that a program defines through a
    * Lookup.
    */
-  public static byte[] defineBeside(byte[] bytes, MethodHandles.Lookup beside) {
+  public static byte[] defineViaLookup(byte[] bytes, MethodHandles.Lookup host) {
     Hooks.Definer present = Hooks.definer;
-    ClassLoader loader = beside.lookupClass().getClassLoader();
+    ClassLoader loader = host.lookupClass().getClassLoader();
     return present == null || loader == null ? bytes : present.define(loader, null, bytes);
   }
 
@@ -64,8 +64,8 @@ public final class Classes {
   }
 
   /** Like {@link #defined}, for a class that is defined through a Lookup. */
-  public static @Nullable Class<?> definedBeside(byte[] bytes, MethodHandles.Lookup beside) {
-    ClassLoader loader = beside.lookupClass().getClassLoader();
+  public static @Nullable Class<?> definedViaLookup(byte[] bytes, MethodHandles.Lookup host) {
+    ClassLoader loader = host.lookupClass().getClassLoader();
     return loader == null ? null : defined(loader, bytes, 0, bytes.length);
   }
 
@@ -76,7 +76,7 @@ public final class Classes {
    */
   public static Class<?> defineHidden(
       @Nullable ClassLoader loader,
-      Class<?> beside,
+      Class<?> host,
       String name,
       byte[] bytes,
       int offset,
@@ -87,7 +87,7 @@ public final class Classes {
       @Nullable Object data) {
     Class<?> made =
         Jdk.defineHidden(
-            loader, beside, name, bytes, offset, length, domain, initialize, flags, data);
+            loader, host, name, bytes, offset, length, domain, initialize, flags, data);
     if (made.isHidden()) {
       String real = made.getName();
       String sum = Integer.toHexString(Arrays.hashCode(bytes));
@@ -137,7 +137,7 @@ public final class Classes {
    * single address.
    */
   public static void staticOffset(Field field) throws IOException {
-    if (isLoadedLater(field) && Links.places(field) != null) {
+    if (isLoadedLater(field) && Links.slots(field) != null) {
       Hooks.refuse("the address of " + field);
     }
   }

@@ -143,8 +143,8 @@ public final class Hashes {
 
   /** Seeds the generator for the next instance of the class. */
   private void begin() {
-    int place = place();
-    int before = given == null ? 0 : given[place];
+    int slot = slot();
+    int before = given == null ? 0 : given[slot];
     long generator = generator();
     Jdk.setWord(generator, Integer.toUnsignedLong(mix(name + before)));
     Jdk.setWord(generator + 2 * WORD_BYTES, MARK);
@@ -159,12 +159,12 @@ public final class Hashes {
     }
     // Clears the marker, or an enclosing call would count too.
     Jdk.setWord(generator, wx & 0xffff_ffffL);
-    int place = place();
-    if (place != 0) { // Code outside the simulation runs in a nondeterministic order.
+    int slot = slot();
+    if (slot != 0) { // Code outside the simulation runs in a nondeterministic order.
       if (given == null) {
-        given = (int[]) Statics.places('I');
+        given = (int[]) Statics.newSlots('I');
       }
-      given[place]++;
+      given[slot]++;
     }
   }
 
@@ -176,7 +176,7 @@ public final class Hashes {
     return Jdk.memory(Jdk.carrier()) + where;
   }
 
-  private static int place() {
+  private static int slot() {
     return Jdk.carrier() instanceof Hooks.Carrier ? Statics.process : 0;
   }
 

@@ -72,10 +72,10 @@ public final class Hooks {
      * Advances virtual time by the cost of a clock read, so that a loop that polls the clock
      * terminates.
      */
-    void look();
+    void chargeClockRead();
 
     /** Preempts the running thread. */
-    void giveWay();
+    void maybePreempt();
 
     /**
      * Starts {@code thread}, a platform thread that a simulated thread has created, inside the
@@ -250,24 +250,24 @@ public final class Hooks {
   }
 
   /** Like {@link #nanoTime}, but advances virtual time slightly. Used by non-JDK classes. */
-  public static long lookAtNanoTime() {
+  public static long chargedNanoTime() {
     World inside = inside();
     if (inside == null) {
       return System.nanoTime();
     }
-    inside.look();
+    inside.chargeClockRead();
     return inside.nanoTime();
   }
 
   /**
    * Like {@link #currentTimeMillis}, but advances virtual time slightly. Used by non-JDK classes.
    */
-  public static long lookAtCurrentTimeMillis() {
+  public static long chargedCurrentTimeMillis() {
     World inside = inside();
     if (inside == null) {
       return System.currentTimeMillis();
     }
-    inside.look();
+    inside.chargeClockRead();
     return inside.currentTimeMillis();
   }
 
@@ -292,12 +292,12 @@ public final class Hooks {
   // Threads. Each platform thread that a program creates is backed by a virtual thread.
 
   /** Preempts the running thread, which has used up its step budget. */
-  static void giveWay() {
+  static void maybePreempt() {
     World inside = inside();
     if (inside == null) {
       Statics.steps = Integer.MAX_VALUE;
     } else {
-      inside.giveWay();
+      inside.maybePreempt();
     }
   }
 
@@ -740,7 +740,7 @@ public final class Hooks {
    * Replaces Cleaner.register, and applies {@link #keep} to the object. An HttpClient, for example,
    * stops its thread when it is collected.
    */
-  public static Cleaner.Cleanable registerKept(Cleaner cleaner, Object object, Runnable end) {
+  public static Cleaner.Cleanable registerRetained(Cleaner cleaner, Object object, Runnable end) {
     keep(object);
     return cleaner.register(object, end);
   }

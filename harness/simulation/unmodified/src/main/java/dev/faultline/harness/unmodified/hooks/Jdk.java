@@ -131,7 +131,7 @@ public final class Jdk {
   /** Defines a hidden class, such as a lambda's. See ClassLoader.defineClass0. */
   public static native Class<?> defineHidden(
       @Nullable ClassLoader loader,
-      Class<?> beside,
+      Class<?> host,
       String name,
       byte[] bytes,
       int offset,

@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class Links {
 
   private static final MethodHandle TARGET;
-  private static final MethodHandle PLACE;
+  private static final MethodHandle SLOT;
 
   static {
     MethodHandles.Lookup own = MethodHandles.lookup();
     try {
       TARGET = own.findVirtual(Links.class, "target", MethodType.methodType(MethodHandle.class));
-      PLACE = own.findVirtual(Statics.class, "place", MethodType.methodType(int.class));
+      SLOT = own.findVirtual(Statics.class, "slot", MethodType.methodType(int.class));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(e.getMessage(), e);
     }
@@ -40,7 +40,7 @@ public final class Links {
   /** The type of the dynamic constant, or null for a call site. */
   private final @Nullable Class<?> constant;
 
-  private final @Nullable Object[] targets = (@Nullable Object[]) Statics.places('L');
+  private final @Nullable Object[] targets = (@Nullable Object[]) Statics.newSlots('L');
 
   private Links(
       MethodHandles.Lookup caller,
@@ -105,18 +105,18 @@ public final class Links {
    * Returns the array of per-process values of a static field, or null if the field is not per
    * process.
    */
-  static @Nullable Object places(Member field) {
+  static @Nullable Object slots(Member field) {
     Class<?> type = field.getDeclaringClass();
     if (type.getClassLoader() == null) {
       return null;
     }
     try {
       Class<?> kind = field instanceof Field known ? known.getType() : Jdk.fieldType(field);
-      Field places =
+      Field slots =
           type.getDeclaredField(
               Statics.perProcessFieldName(field.getName(), kind.descriptorString()));
-      places.setAccessible(true);
-      return places.get(null);
+      slots.setAccessible(true);
+      return slots.get(null);
     } catch (NoSuchFieldException unused) {
       return null; // The field is a constant, or its class is not shared.
     } catch (IllegalAccessException e) {
@@ -124,8 +124,8 @@ public final class Links {
     }
   }
 
-  private static MethodHandle place(Member field) {
-    return PLACE.bindTo(Statics.of(field.getDeclaringClass()));
+  private static MethodHandle slotGetter(Member field) {
+    return SLOT.bindTo(Statics.of(field.getDeclaringClass()));
   }
 
   /**
@@ -133,29 +133,29 @@ public final class Links {
    * correct.
    */
   static @Nullable MethodHandle handle(Member field, boolean isRead) {
-    Object places = places(field);
-    if (places == null) {
+    Object slots = slots(field);
+    if (slots == null) {
       return null;
     }
     Class<?> type = Jdk.fieldType(field);
     MethodHandle element =
         isRead
-            ? MethodHandles.arrayElementGetter(places.getClass())
-            : MethodHandles.arrayElementSetter(places.getClass());
-    return MethodHandles.foldArguments(element.bindTo(places), place(field))
+            ? MethodHandles.arrayElementGetter(slots.getClass())
+            : MethodHandles.arrayElementSetter(slots.getClass());
+    return MethodHandles.foldArguments(element.bindTo(slots), slotGetter(field))
         .asType(isRead ? MethodType.methodType(type) : MethodType.methodType(void.class, type));
   }
 
   /** Like {@link #handle}, but returns a VarHandle, which supports all access modes. */
   static @Nullable VarHandle variable(Member field) {
-    Object places = places(field);
-    if (places == null) {
+    Object slots = slots(field);
+    if (slots == null) {
       return null;
     }
-    VarHandle element = MethodHandles.arrayElementVarHandle(places.getClass());
+    VarHandle element = MethodHandles.arrayElementVarHandle(slots.getClass());
     VarHandle own =
         Jdk.collectCoordinates(
-            Jdk.insertCoordinates(element, 0, new Object[] {places}), 0, place(field));
+            Jdk.insertCoordinates(element, 0, new Object[] {slots}), 0, slotGetter(field));
     Class<?> type = Jdk.fieldType(field);
     MethodHandle same = MethodHandles.identity(Object.class);
     return type.isPrimitive()

@@ -80,26 +80,26 @@ public final class Statics {
       };
 
   /** For each process, a list of objects that are kept alive until it terminates. */
-  private static final @Nullable Object[] KEPT = (@Nullable Object[]) places('L');
+  private static final @Nullable Object[] RETAINED = (@Nullable Object[]) newSlots('L');
 
   /** The state of a class whose initializer has thrown an exception. */
   private static final Object FAILED = new Object();
 
   /** Whether the class is initialized, indexed by process slot. */
-  public final boolean[] isReady = (boolean[]) places('Z');
+  public final boolean[] isReady = (boolean[]) newSlots('Z');
 
   private final Class<?> type;
   private final boolean isShared;
 
   /** For each process, the thread that is initializing the class, FAILED, or null. */
-  private final @Nullable Object[] states = (@Nullable Object[]) places('L');
+  private final @Nullable Object[] states = (@Nullable Object[]) newSlots('L');
 
-  private final Object[] monitors = (Object[]) places('L');
-  private final Object[] constants = (Object[]) places('L');
-  private final Object[] directories = (Object[]) places('L');
+  private final Object[] monitors = (Object[]) newSlots('L');
+  private final Object[] constants = (Object[]) newSlots('L');
+  private final Object[] directories = (Object[]) newSlots('L');
 
   /** For each process, the threads that are waiting for another thread to initialize the class. */
-  private final @Nullable Object[] waiting = (@Nullable Object[]) places('L');
+  private final @Nullable Object[] waiting = (@Nullable Object[]) newSlots('L');
 
   private Statics(Class<?> type) {
     this.type = type;
@@ -122,7 +122,7 @@ public final class Statics {
   /** Counts a step, and preempts the running thread if its budget is used up. */
   public static void step() {
     if (--steps <= 0) {
-      Hooks.giveWay();
+      Hooks.maybePreempt();
     }
   }
 
@@ -171,7 +171,7 @@ public final class Statics {
    * Allocates the per-process array for a static field. {@code kind} is the first character of its
    * type descriptor.
    */
-  public static Object places(char kind) {
+  public static Object newSlots(char kind) {
     Object made =
         switch (kind) {
           case 'Z' -> new boolean[PROCESSES];
@@ -214,10 +214,10 @@ public final class Statics {
   /** Keeps {@code object} reachable until the current process terminates. */
   @SuppressWarnings("unchecked")
   static void keep(@Nullable Object object) {
-    Object all = KEPT[process];
+    Object all = RETAINED[process];
     if (all == null) {
       all = new ArrayList<@Nullable Object>();
-      KEPT[process] = all;
+      RETAINED[process] = all;
     }
     ((List<@Nullable Object>) all).add(object);
   }
@@ -290,7 +290,7 @@ public final class Statics {
   }
 
   /** Initializes the class for the current process, and returns that process's slot. */
-  int place() {
+  int slot() {
     use();
     return process;
   }

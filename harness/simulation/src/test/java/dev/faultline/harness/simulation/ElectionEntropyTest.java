@@ -8,13 +8,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-class DrawsTest {
+class ElectionEntropyTest {
 
   private static final long MILLI = 1_000_000;
 
   /** Draws a hundred times, once in ten milliseconds, and returns how many different ones came. */
   private static int different(SimulatorFaultRates world) {
-    Draws draws = new Draws();
+    ElectionEntropy draws = new ElectionEntropy();
     SplittableRandom random = new SplittableRandom(1);
     Set<Long> drawn = new HashSet<>();
     for (int i = 0; i < 100; i++) {

@@ -17,7 +17,7 @@ import org.objectweb.asm.Opcodes;
  * The JVM compiles a method only if it gives back each monitor from where it keeps it; servers were
  * half as fast when it did not.
  */
-class KeptMonitorsTest {
+class MonitorLocalsTest {
 
   /** Takes monitors in each way that the language has. */
   public static final class Locks {
@@ -49,7 +49,7 @@ class KeptMonitorsTest {
   private static final class Loader extends ClassLoader {
 
     Loader() {
-      super(KeptMonitorsTest.class.getClassLoader());
+      super(MonitorLocalsTest.class.getClassLoader());
     }
 
     Class<?> define(byte[] bytes) {
@@ -60,7 +60,7 @@ class KeptMonitorsTest {
   private static byte[] shared() throws Exception {
     byte[] bytes;
     try (InputStream in =
-        KeptMonitorsTest.class.getResourceAsStream("KeptMonitorsTest$Locks.class")) {
+        MonitorLocalsTest.class.getResourceAsStream("MonitorLocalsTest$Locks.class")) {
       bytes = in.readAllBytes();
     }
     ClassReader reader = new ClassReader(bytes);
@@ -71,7 +71,7 @@ class KeptMonitorsTest {
             writer,
             outline,
             name -> name.equals(reader.getClassName()) ? outline : null,
-            KeptMonitors.of(reader)),
+            MonitorLocals.of(reader)),
         ClassReader.EXPAND_FRAMES);
     return writer.toByteArray();
   }

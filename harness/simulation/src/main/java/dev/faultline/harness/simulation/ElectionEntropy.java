@@ -8,26 +8,26 @@ import java.util.random.RandomGenerator;
  * the split-votes fault, nodes that ask at about the same time often get the same value. Several
  * nodes then repeatedly campaign at once, so that a term has more than one candidate.
  */
-final class Draws {
+final class ElectionEntropy {
 
   /**
    * The window in which values may be equal. It is longer than a heartbeat needs to reach all
    * followers, each of which then picks a new timeout.
    */
-  private static final long MOMENT_NANOS = Duration.ofMillis(50).toNanos();
+  private static final long TIE_WINDOW_NANOS = Duration.ofMillis(50).toNanos();
 
-  private long momentEndNanos;
+  private long windowEndNanos;
   private boolean tie;
   private long last;
 
   /** Returns 64 random bits, or the previous value again during a tie. */
-  long next(long nowNanos, RandomGenerator random, SimulatorFaultRates world) {
-    if (tie && nowNanos < momentEndNanos) {
+  long next(long nowNanos, RandomGenerator random, SimulatorFaultRates rates) {
+    if (tie && nowNanos < windowEndNanos) {
       return last;
     }
-    if (nowNanos >= momentEndNanos) {
-      momentEndNanos = nowNanos + MOMENT_NANOS;
-      tie = world.brings(SimulatorFault.TIE, random);
+    if (nowNanos >= windowEndNanos) {
+      windowEndNanos = nowNanos + TIE_WINDOW_NANOS;
+      tie = rates.occurs(SimulatorFault.TIE, random);
     }
     last = random.nextLong();
     return last;

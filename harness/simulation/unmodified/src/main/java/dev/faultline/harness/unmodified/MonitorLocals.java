@@ -21,7 +21,7 @@ import org.objectweb.asm.Opcodes;
  * each process. If the code looked it up again on exit, the JVM could not prove that both are the
  * same, and would never JIT-compile the method.
  */
-final class KeptMonitors extends MethodVisitor {
+final class MonitorLocals extends MethodVisitor {
 
   private static final int NONE = -1;
 
@@ -34,28 +34,28 @@ final class KeptMonitors extends MethodVisitor {
    * For each monitorenter and monitorexit instruction, the index of its variable in {@code
    * holders}, or NONE.
    */
-  private final List<Integer> places = new ArrayList<>();
+  private final List<Integer> holderIndexes = new ArrayList<>();
 
   /** Whether the method is declared synchronized, and so enters a monitor on entry. */
-  private final boolean isLocked;
+  private final boolean isSynchronized;
 
-  private int first;
-  private int passed;
+  private int firstExtraLocal;
+  private int nextInstruction;
 
   /** The local variable that the previous instruction loaded or stored, or NONE. */
-  private int last = NONE;
+  private int previousLocal = NONE;
 
-  private KeptMonitors(boolean isLocked) {
+  private MonitorLocals(boolean isSynchronized) {
     super(Opcodes.ASM9);
-    this.isLocked = isLocked;
+    this.isSynchronized = isSynchronized;
   }
 
   /**
    * Analyzes a class, and returns an instance for each method that uses monitors, keyed by name and
    * descriptor.
    */
-  static Map<String, KeptMonitors> of(ClassReader type) {
-    Map<String, KeptMonitors> all = new HashMap<>();
+  static Map<String, MonitorLocals> of(ClassReader type) {
+    Map<String, MonitorLocals> all = new HashMap<>();
     type.accept(
         new ClassVisitor(Opcodes.ASM9) {
           @Override
@@ -66,23 +66,23 @@ final class KeptMonitors extends MethodVisitor {
               @Nullable String signature,
               String @Nullable [] exceptions) {
             int kinds = Opcodes.ACC_SYNCHRONIZED | Opcodes.ACC_NATIVE;
-            KeptMonitors own = new KeptMonitors((access & kinds) == Opcodes.ACC_SYNCHRONIZED);
+            MonitorLocals own = new MonitorLocals((access & kinds) == Opcodes.ACC_SYNCHRONIZED);
             all.put(name + descriptor, own);
             return own;
           }
         },
         ClassReader.SKIP_DEBUG | ClassReader.SKIP_FRAMES);
-    all.values().removeIf(own -> !own.isLocked && own.places.isEmpty());
+    all.values().removeIf(own -> !own.isSynchronized && own.holderIndexes.isEmpty());
     return all;
   }
 
   private int count() {
-    return holders.size() + (isLocked ? 1 : 0);
+    return holders.size() + (isSynchronized ? 1 : 0);
   }
 
   /** Returns the local variable for the monitor of a synchronized method. */
   int ofMethod() {
-    return first + holders.size();
+    return firstExtraLocal + holders.size();
   }
 
   /**
@@ -90,15 +90,15 @@ final class KeptMonitors extends MethodVisitor {
    * value if the analysis could not identify its monitor.
    */
   int next() {
-    int place = places.get(passed++);
-    return place == NONE ? NONE : first + place;
+    int index = holderIndexes.get(nextInstruction++);
+    return index == NONE ? NONE : firstExtraLocal + index;
   }
 
   /** Initializes the extra variables to null, so that they are assigned on every path. */
-  void begin(MethodVisitor method) {
+  void emitInitialization(MethodVisitor method) {
     for (int i = 0; i < count(); i++) {
       method.visitInsn(Opcodes.ACONST_NULL);
-      method.visitVarInsn(Opcodes.ASTORE, first + i);
+      method.visitVarInsn(Opcodes.ASTORE, firstExtraLocal + i);
     }
   }
 
@@ -109,7 +109,7 @@ final class KeptMonitors extends MethodVisitor {
     for (Object one : all) {
       size += one.equals(Opcodes.LONG) || one.equals(Opcodes.DOUBLE) ? 1 : 0;
     }
-    all.addAll(Collections.nCopies(first - size, Opcodes.TOP));
+    all.addAll(Collections.nCopies(firstExtraLocal - size, Opcodes.TOP));
     all.addAll(Collections.nCopies(count(), MONITOR_TYPE));
     return all.toArray();
   }
@@ -118,51 +118,53 @@ final class KeptMonitors extends MethodVisitor {
 
   @Override
   public void visitVarInsn(int opcode, int variable) {
-    last = variable;
+    previousLocal = variable;
   }
 
   @Override
   public void visitInsn(int opcode) {
-    if (opcode == Opcodes.MONITORENTER && last != NONE && !holders.contains(last)) {
-      holders.add(last);
+    if (opcode == Opcodes.MONITORENTER
+        && previousLocal != NONE
+        && !holders.contains(previousLocal)) {
+      holders.add(previousLocal);
     }
     if (opcode == Opcodes.MONITORENTER || opcode == Opcodes.MONITOREXIT) {
-      places.add(holders.indexOf(last)); // NONE if it is not there.
+      holderIndexes.add(holders.indexOf(previousLocal)); // NONE if it is not there.
     }
     if (opcode != Opcodes.DUP) {
-      last = NONE;
+      previousLocal = NONE;
     }
   }
 
   @Override
   public void visitFieldInsn(int opcode, String owner, String name, String descriptor) {
-    last = NONE;
+    previousLocal = NONE;
   }
 
   @Override
   public void visitMethodInsn(
       int opcode, String owner, String name, String descriptor, boolean isInterface) {
-    last = NONE;
+    previousLocal = NONE;
   }
 
   @Override
   public void visitInvokeDynamicInsn(
       String name, String descriptor, Handle bootstrap, Object... arguments) {
-    last = NONE;
+    previousLocal = NONE;
   }
 
   @Override
   public void visitTypeInsn(int opcode, String type) {
-    last = NONE;
+    previousLocal = NONE;
   }
 
   @Override
   public void visitLdcInsn(Object value) {
-    last = NONE;
+    previousLocal = NONE;
   }
 
   @Override
   public void visitMaxs(int stack, int locals) {
-    first = locals;
+    firstExtraLocal = locals;
   }
 }

@@ -12,7 +12,7 @@ import java.util.random.RandomGenerator;
  * long. The frequency of stalls is based on time rather than on steps, because a large server
  * executes thousands of steps per request and would otherwise be stalled constantly.
  */
-final class Absences {
+final class ThreadStalls {
 
   private static final long SHORTEST_NANOS = Duration.ofMillis(1).toNanos();
 
@@ -31,7 +31,7 @@ final class Absences {
   private final long longestNanos;
   private final long betweenNanos;
   private boolean areThere;
-  private long begunNanos;
+  private long startedNanos;
   private long nextNanos;
 
   /** The number of steps that servers have executed since the last stall began. */
@@ -43,7 +43,7 @@ final class Absences {
   /** The step budget of the running thread. */
   private int given;
 
-  Absences(RandomGenerator random) {
+  ThreadStalls(RandomGenerator random) {
     this.random = random;
     this.longestNanos = between(10 * SHORTEST_NANOS, LONGEST_NANOS);
     this.betweenNanos = between(OFTEN_NANOS, SELDOM_NANOS);
@@ -55,7 +55,7 @@ final class Absences {
   }
 
   /** Enables or disables stalls. */
-  void become(boolean present) {
+  void setEnabled(boolean present) {
     areThere = present;
   }
 
@@ -68,7 +68,7 @@ final class Absences {
       return most;
     }
     if (due == 0 && nowNanos >= nextNanos) {
-      double share = (double) SOON_NANOS / Math.max(SOON_NANOS, nowNanos - begunNanos);
+      double share = (double) SOON_NANOS / Math.max(SOON_NANOS, nowNanos - startedNanos);
       due = steps + 1 + random.nextLong(1 + (long) (steps * share));
     }
     given = due == 0 ? most : (int) Math.min(most, due - steps);
@@ -98,7 +98,7 @@ final class Absences {
     given = 0;
     steps = 0;
     due = 0;
-    begunNanos = nowNanos;
+    startedNanos = nowNanos;
     nextNanos = nowNanos + random.nextLong(2 * betweenNanos);
     return between(SHORTEST_NANOS, longestNanos);
   }
