@@ -150,7 +150,7 @@ final class ListCommand extends FaultlineCommand {
       }
       case SIMULATOR_FAULTS -> {
         for (SimulatorFault fault : SimulatorFault.values()) {
-          String optIn = SimulatorFault.ASKED_FOR.contains(fault) ? " Requires --with." : "";
+          String optIn = SimulatorFault.OPT_IN.contains(fault) ? " Requires --with." : "";
           rows.put(fault.word(), fault.description() + optIn);
         }
       }

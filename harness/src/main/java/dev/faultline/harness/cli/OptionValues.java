@@ -33,7 +33,7 @@ final class OptionValues {
       case "workload" -> () -> Workloads.ALL.stream().map(WorkloadFactory::name).iterator();
       case "faults" ->
           () -> Stream.concat(FaultSpec.names().stream(), Stream.of("none")).iterator();
-      case "with" -> () -> SimulatorFault.ASKED_FOR.stream().map(SimulatorFault::word).iterator();
+      case "with" -> () -> SimulatorFault.OPT_IN.stream().map(SimulatorFault::word).iterator();
       case "without" ->
           () -> Stream.of(SimulatorFault.values()).map(SimulatorFault::word).iterator();
       case "deviation" ->

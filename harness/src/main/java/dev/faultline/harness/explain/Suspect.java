@@ -42,7 +42,8 @@ record Suspect(String description, Branches without) {
 
   /** The background faults that exist in the Java simulator but have no {@link InjectedFault}. */
   private static final Set<SimulatorFault> THREAD_FAULTS =
-      EnumSet.of(SimulatorFault.RACE, SimulatorFault.ABSENCE, SimulatorFault.STATICS);
+      EnumSet.of(
+          SimulatorFault.RACE, SimulatorFault.THREAD_STALLS, SimulatorFault.STATIC_FIELD_RACES);
 
   /** A tracer that suppresses some faults and ignores all events. */
   private record Suppressor(Predicate<InjectedFault> suppresses) implements Tracer {

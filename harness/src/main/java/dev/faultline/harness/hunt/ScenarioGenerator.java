@@ -40,14 +40,17 @@ public final class ScenarioGenerator {
   private static final int MEMBER_CHANGES_ONE_IN = 6;
 
   private static final List<SimulatorFault> OF_JAVA_SERVERS =
-      List.of(SimulatorFault.ABSENCE, SimulatorFault.BLACKOUT, SimulatorFault.STATICS);
+      List.of(
+          SimulatorFault.THREAD_STALLS,
+          SimulatorFault.CRASH_AFTER_WRITE,
+          SimulatorFault.STATIC_FIELD_RACES);
 
   private static final List<SimulatorFault> OF_THE_BUNDLED_SERVER =
       List.of(
-          SimulatorFault.SILENCE,
-          SimulatorFault.BLACKOUT,
-          SimulatorFault.OPERATORS,
-          SimulatorFault.COUPS);
+          SimulatorFault.IDLE_CLIENTS,
+          SimulatorFault.CRASH_AFTER_WRITE,
+          SimulatorFault.CONCURRENT_RECONFIGURATION,
+          SimulatorFault.LEADER_CHURN);
 
   private final SearchSpace space;
   private final List<Strategy> strategies;
@@ -206,7 +209,7 @@ public final class ScenarioGenerator {
       drawn.put(
           SimulatorFaultOptions.WITHOUT,
           Stream.of(SimulatorFault.values())
-              .filter(fault -> !SimulatorFault.ASKED_FOR.contains(fault))
+              .filter(fault -> !SimulatorFault.OPT_IN.contains(fault))
               .map(SimulatorFault::word)
               .collect(Collectors.joining(",")));
     }
@@ -245,9 +248,10 @@ public final class ScenarioGenerator {
     int oneIn = space.isBundledServer() ? 4 : 2;
     return all.stream()
         .filter(unused -> random.nextInt(oneIn) == 0)
-        .filter(fault -> fault != SimulatorFault.OPERATORS || space.changesMembers())
-        .filter(fault -> fault != SimulatorFault.BLACKOUT || !space.lacksFaults())
-        .filter(fault -> fault == SimulatorFault.SILENCE || !run.isLong)
+        .filter(
+            fault -> fault != SimulatorFault.CONCURRENT_RECONFIGURATION || space.changesMembers())
+        .filter(fault -> fault != SimulatorFault.CRASH_AFTER_WRITE || !space.lacksFaults())
+        .filter(fault -> fault == SimulatorFault.IDLE_CLIENTS || !run.isLong)
         .map(SimulatorFault::storedWord)
         .collect(Collectors.joining(","));
   }

@@ -139,7 +139,7 @@ record SearchSpace(
       GivenOptions asked, Scenario scenario, Map<String, String> faults) {
     boolean mayLosePower =
         "kill".equals(faults.get("kill"))
-            && !scenario.world().spared().contains(SimulatorFault.FLICKER);
+            && !scenario.world().spared().contains(SimulatorFault.POWER_LOSS);
     return Stream.of(LEADER_DISK_STALL, POWER_CUT)
         .filter(fault -> mayLosePower || !fault.equals(POWER_CUT))
         .filter(fault -> isPossible(asked, FaultSettings.FAULTS, fault))

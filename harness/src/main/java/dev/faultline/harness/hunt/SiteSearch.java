@@ -67,7 +67,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     }
     if (space.allows("kill")) {
       actions.add(Action.CRASH);
-      if (!Scenario.resolve(given).world().spared().contains(SimulatorFault.FLICKER)) {
+      if (!Scenario.resolve(given).world().spared().contains(SimulatorFault.POWER_LOSS)) {
         actions.add(Action.POWER_LOSS);
       }
     }

@@ -169,8 +169,8 @@ final class ClientLoad {
 
   private static Duration silence(Scenario scenario) {
     SimulatorFaultOptions world = scenario.world();
-    return world.added().contains(SimulatorFault.SILENCE)
-            && !world.spared().contains(SimulatorFault.SILENCE)
+    return world.added().contains(SimulatorFault.IDLE_CLIENTS)
+            && !world.spared().contains(SimulatorFault.IDLE_CLIENTS)
         ? scenario.cluster().options().electionTimeout().multipliedBy(SILENT_TIMEOUTS)
         : Duration.ZERO;
   }

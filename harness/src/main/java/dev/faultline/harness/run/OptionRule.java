@@ -216,9 +216,9 @@ record OptionRule(Reason refusal, Reason warning) {
     for (SimulatorFault fault : run.scenario().world().added()) {
       boolean isSupported =
           switch (fault) {
-            case ABSENCE, STATICS -> hasJavaNodes;
-            case BLACKOUT -> hasJavaNodes || isInProcess;
-            case OPERATORS, COUPS -> isInProcess;
+            case THREAD_STALLS, STATIC_FIELD_RACES -> hasJavaNodes;
+            case CRASH_AFTER_WRITE -> hasJavaNodes || isInProcess;
+            case CONCURRENT_RECONFIGURATION, LEADER_CHURN -> isInProcess;
             default -> true;
           };
       if (!isSupported) {

@@ -173,7 +173,7 @@ final class SimulatedEnvironment implements RunEnvironment {
 
   private SimulatorFaultRates drawnSettings() {
     return SimulatorFaultRates.draw(request.scenario().seed().fork("world").random())
-        .without(request.workload().trustsClocks() ? Set.of(SimulatorFault.LEAP) : Set.of());
+        .without(request.workload().trustsClocks() ? Set.of(SimulatorFault.CLOCK_JUMP) : Set.of());
   }
 
   @Override

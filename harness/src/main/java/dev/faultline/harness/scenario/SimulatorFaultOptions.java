@@ -21,12 +21,12 @@ public record SimulatorFaultOptions(
           "with",
           "FAULTS",
           "Enable optional simulator faults: "
-              + words(SimulatorFault.ASKED_FOR)
+              + words(SimulatorFault.OPT_IN)
               + ". See 'list simulator-faults'.",
           text ->
               ScenarioKey.choose(
                   StoredNames.documentedFaults(text),
-                  SimulatorFault.ASKED_FOR.toArray(SimulatorFault[]::new),
+                  SimulatorFault.OPT_IN.toArray(SimulatorFault[]::new),
                   SimulatorFault::word),
           SimulatorFault::word);
 

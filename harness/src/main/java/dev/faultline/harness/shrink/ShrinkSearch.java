@@ -297,7 +297,7 @@ final class ShrinkSearch {
   private Stream<SimulatorFault> backgroundFaults() {
     return Arrays.stream(SimulatorFault.values())
         .filter(fault ->
-            !SimulatorFault.ASKED_FOR.contains(fault)
+            !SimulatorFault.OPT_IN.contains(fault)
                 || best.scenario().world().added().contains(fault));
   }
 

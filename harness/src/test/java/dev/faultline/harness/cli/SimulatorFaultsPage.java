@@ -57,7 +57,7 @@ final class SimulatorFaultsPage {
   private static Map<String, String> described(boolean optional) {
     Map<String, String> faults = new LinkedHashMap<>();
     for (SimulatorFault fault : SimulatorFault.values()) {
-      if (SimulatorFault.ASKED_FOR.contains(fault) == optional) {
+      if (SimulatorFault.OPT_IN.contains(fault) == optional) {
         faults.put(
             code(fault.word()) + " (" + simulators(fault) + ")", markdown(fault.description()));
       }
@@ -67,10 +67,18 @@ final class SimulatorFaultsPage {
 
   private static String simulators(SimulatorFault fault) {
     return switch (fault) {
-      case LOSS, DELAY, FLICKER, DRIFT, STALL, SILENCE -> "in-process, Java, Linux";
-      case BLACKOUT -> "in-process, Java";
-      case REPETITION, LEAP, OUTAGE, DECAY, TIE, AMBUSH, OPERATORS, COUPS -> "in-process";
-      case RACE, ABSENCE, STATICS -> "Java";
+      case LOSS, DELAY, POWER_LOSS, DRIFT, STALL, IDLE_CLIENTS -> "in-process, Java, Linux";
+      case CRASH_AFTER_WRITE -> "in-process, Java";
+      case DUPLICATION,
+          CLOCK_JUMP,
+          DISK_ERRORS,
+          BIT_ROT,
+          SPLIT_VOTES,
+          TARGETED_FAULTS,
+          CONCURRENT_RECONFIGURATION,
+          LEADER_CHURN ->
+          "in-process";
+      case RACE, THREAD_STALLS, STATIC_FIELD_RACES -> "Java";
     };
   }
 }

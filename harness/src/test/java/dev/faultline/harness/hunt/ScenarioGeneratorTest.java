@@ -102,8 +102,8 @@ class ScenarioGeneratorTest {
         .as("worlds of Java servers have what no seed brings, or not")
         .contains(
             List.of(),
-            List.of(SimulatorFault.ABSENCE),
-            List.of(SimulatorFault.ABSENCE, SimulatorFault.BLACKOUT));
+            List.of(SimulatorFault.THREAD_STALLS),
+            List.of(SimulatorFault.THREAD_STALLS, SimulatorFault.CRASH_AFTER_WRITE));
   }
 
   @Tag("nightly")

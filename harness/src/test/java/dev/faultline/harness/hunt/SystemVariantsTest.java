@@ -114,10 +114,10 @@ class SystemVariantsTest {
     assertThat(runs)
         .allSatisfy(run -> {
           Scenario scenario = Scenario.resolve(given.overlaidWith(GivenOptions.ofOptions(run)));
-          assertThat(scenario.world().added()).doesNotContain(SimulatorFault.BLACKOUT);
+          assertThat(scenario.world().added()).doesNotContain(SimulatorFault.CRASH_AFTER_WRITE);
           if (run.containsKey(FaultSettings.FAULTS)) {
             assertThat(scenario.world().spared())
-                .contains(SimulatorFault.FLICKER, SimulatorFault.DELAY, SimulatorFault.STALL);
+                .contains(SimulatorFault.POWER_LOSS, SimulatorFault.DELAY, SimulatorFault.STALL);
           }
         });
     assertThat(runs(given.with(FaultSettings.FAULTS, "none")))

@@ -26,7 +26,7 @@ class ShrunkWorldsTest {
             .filter(other -> other != fault)
             .map(SimulatorFault::word)
             .collect(Collectors.joining(","));
-    boolean isAskedFor = SimulatorFault.ASKED_FOR.contains(fault);
+    boolean isAskedFor = SimulatorFault.OPT_IN.contains(fault);
     ShrunkRuns.Small small =
         ShrunkRuns.hunt(
             Map.of(

@@ -48,7 +48,7 @@ final class CrashAfterWrite {
    */
   void changed(String kind, SimulatorFaultRates world) {
     int before = changes.merge(kind, 1, Integer::sum) - 1;
-    if (random.nextDouble() < world.rate(SimulatorFault.BLACKOUT) / (1 + before / FEW)) {
+    if (random.nextDouble() < world.rate(SimulatorFault.CRASH_AFTER_WRITE) / (1 + before / FEW)) {
       throw new PowerFailure(kind);
     }
   }

@@ -27,7 +27,7 @@ final class ElectionEntropy {
     }
     if (nowNanos >= windowEndNanos) {
       windowEndNanos = nowNanos + TIE_WINDOW_NANOS;
-      tie = rates.occurs(SimulatorFault.TIE, random);
+      tie = rates.occurs(SimulatorFault.SPLIT_VOTES, random);
     }
     last = random.nextLong();
     return last;

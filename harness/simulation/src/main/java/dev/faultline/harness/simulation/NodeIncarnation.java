@@ -232,8 +232,8 @@ final class NodeIncarnation implements SimulatedMachine {
               message.getClass(),
               sizeBytes,
               cluster.delivery(host, peer, message)));
-      losesPower |= host.world().occurs(SimulatorFault.FLICKER, random);
-      if (host.world().occurs(SimulatorFault.LEAP, random)) {
+      losesPower |= host.world().occurs(SimulatorFault.POWER_LOSS, random);
+      if (host.world().occurs(SimulatorFault.CLOCK_JUMP, random)) {
         host.clock.jump(random);
       }
     }
@@ -262,7 +262,7 @@ final class NodeIncarnation implements SimulatedMachine {
     try {
       int known = cluster.invariants.hold(invariant, about, fact);
       losesPower |=
-          host.world().rate(SimulatorFault.FLICKER) > 0
+          host.world().rate(SimulatorFault.POWER_LOSS) > 0
               && known > 0
               && random.nextInt(POWER_LOSS_ONE_IN * known) == 0;
     } catch (InvariantViolationException e) {
@@ -292,7 +292,7 @@ final class NodeIncarnation implements SimulatedMachine {
     if (!host.lives(this)) {
       return;
     }
-    if (host.world().occurs(SimulatorFault.FLICKER, random)) {
+    if (host.world().occurs(SimulatorFault.POWER_LOSS, random)) {
       cutOff = true;
       host.crash(NodeCondition.DOWN);
       return;

@@ -61,12 +61,12 @@ public final class SimulatedCluster extends VirtualCluster {
    */
   private static final Set<SimulatorFault> MACHINE_FAULTS =
       EnumSet.of(
-          SimulatorFault.FLICKER,
-          SimulatorFault.LEAP,
-          SimulatorFault.OUTAGE,
-          SimulatorFault.DECAY,
-          SimulatorFault.AMBUSH,
-          SimulatorFault.BLACKOUT);
+          SimulatorFault.POWER_LOSS,
+          SimulatorFault.CLOCK_JUMP,
+          SimulatorFault.DISK_ERRORS,
+          SimulatorFault.BIT_ROT,
+          SimulatorFault.TARGETED_FAULTS,
+          SimulatorFault.CRASH_AFTER_WRITE);
 
   private static final String REPLACED_MEANWHILE =
       "a leader went on after a pause while another one led";
@@ -190,7 +190,7 @@ public final class SimulatedCluster extends VirtualCluster {
   public void startBackgroundFaults() {
     setFaultRates(world);
     members.startBackgroundFaults();
-    if (world.rate(SimulatorFault.COUPS) > 0 && system.reportsStatus()) {
+    if (world.rate(SimulatorFault.LEADER_CHURN) > 0 && system.reportsStatus()) {
       leaderChurn.rest();
     }
   }
@@ -221,7 +221,7 @@ public final class SimulatedCluster extends VirtualCluster {
   }
 
   private void letMembersCatchUp() {
-    if (world.rate(SimulatorFault.OPERATORS) > 0 || !members.areSettled()) {
+    if (world.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0 || !members.areSettled()) {
       world = world.quickest();
       setFaultRates(world);
     }

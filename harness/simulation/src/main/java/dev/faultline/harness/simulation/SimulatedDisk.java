@@ -82,7 +82,7 @@ final class SimulatedDisk {
    * operations.
    */
   long syncNanos(SimulatorFaultRates world) {
-    if (world.occurs(SimulatorFault.OUTAGE, random)) {
+    if (world.occurs(SimulatorFault.DISK_ERRORS, random)) {
       refuses = true;
       if (random.nextBoolean()) {
         directory.failWrites(FULL);
@@ -116,7 +116,7 @@ final class SimulatedDisk {
     RandomGenerator crashRandom = planned.forgetful() && torn.nextBoolean() ? () -> 0 : torn;
     directory.crash(crashRandom);
     journal.crash(crashRandom);
-    if (!directory.isDamaged() && world.occurs(SimulatorFault.DECAY, random)) {
+    if (!directory.isDamaged() && world.occurs(SimulatorFault.BIT_ROT, random)) {
       var unused = directory.damage(random, name -> true);
     }
     Map<String, Integer> left = directory.sizes();

@@ -63,7 +63,7 @@ final class SimulatedHost implements VirtualCluster.Node {
   void setFaultRates(SimulatorFaultRates settings) {
     world = settings;
     disk.setChangeListener(
-        settings.rate(SimulatorFault.BLACKOUT) > 0
+        settings.rate(SimulatorFault.CRASH_AFTER_WRITE) > 0
             ? kind -> cluster.crashAfterWrite.changed(kind, settings)
             : null);
   }

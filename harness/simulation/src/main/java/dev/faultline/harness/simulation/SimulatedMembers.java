@@ -44,7 +44,8 @@ final class SimulatedMembers implements MemberChanges.Hosts {
     Function<Boolean, Optional<Membership>> amongOthers =
         learners -> system.simulatedOperator(cluster.connections(), learners, AGREEMENT_TIMEOUT);
     boolean hasOperators =
-        world.rate(SimulatorFault.OPERATORS) > 0 && amongOthers.apply(true).isPresent();
+        world.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0
+            && amongOthers.apply(true).isPresent();
     this.reconfiguration =
         hasOperators
             ? new ConcurrentReconfiguration(

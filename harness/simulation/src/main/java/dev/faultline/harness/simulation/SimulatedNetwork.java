@@ -189,7 +189,7 @@ public final class SimulatedNetwork {
       bringCopy(lateCopy, from, to, delayNanos);
     }
     scheduler.after(delayNanos, arrival);
-    if (hits(SimulatorFault.REPETITION, kind)) {
+    if (hits(SimulatorFault.DUPLICATION, kind)) {
       repeat(new Link(from, to), kind, arrival, delayNanos);
     }
   }

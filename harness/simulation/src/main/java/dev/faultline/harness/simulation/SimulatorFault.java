@@ -7,47 +7,47 @@ import java.util.Locale;
  * A simulator fault: one that the simulator injects in the background, outside the fault plan.
  *
  * <p>The comment on each constant says what its rate is a probability of. The order of the
- * constants determines the run that a seed produces, and their names appear in stored results, so
+ * constants determines the run that a seed produces, and their names are those of the options, so
  * neither may change.
  */
 public enum SimulatorFault {
   /** Rate: per message. */
   LOSS(0.02, "loss", "Drop messages. On a TCP connection, the data arrives late instead."),
   /** Rate: per message. */
-  REPETITION(
-      0.02, "duplication", "Deliver messages twice, the second time possibly seconds later."),
+  DUPLICATION(
+      0.02, "repetition", "Deliver messages twice, the second time possibly seconds later."),
   /** Rate: per message. */
   DELAY(0.02, "delay", "Delay messages by up to 3 s, so that later ones overtake them."),
   /** Rate: per message sent or sync. */
-  FLICKER(
+  POWER_LOSS(
       0.0005,
-      "power-loss",
+      "flicker",
       "Cut a node's power briefly. The node loses unsynced writes and restarts."),
   /** The rate is the largest relative error of a clock. */
   DRIFT(0.01, "drift", "Run each node's clock up to 1% fast or slow."),
   /** Rate: per message sent. */
-  LEAP(0.0002, "clock-jump", "Advance a node's monotonic clock by up to 3 s, as after a suspend."),
+  CLOCK_JUMP(0.0002, "leap", "Advance a node's monotonic clock by up to 3 s, as after a suspend."),
   /** Rate: per sync. */
   STALL(0.002, "stall", "Make an fsync take up to 2 s longer."),
   /** Rate: per sync. */
-  OUTAGE(
+  DISK_ERRORS(
       0.0005,
-      "disk-errors",
+      "outage",
       "Fill a disk or fail an fsync. The node must stop, and restarts once the disk is repaired."),
   /** Rate: per power failure. */
-  DECAY(
+  BIT_ROT(
       0.3,
-      "bit-rot",
+      "decay",
       "Flip a bit on disk during a power failure. The node must detect it and refuse to start until the bit is restored."),
   /** Rate: per election timeout that a node picks. */
-  TIE(
+  SPLIT_VOTES(
       1,
-      "split-votes",
+      "tie",
       "Give nodes the same random election timeout, so that they campaign at the same time."),
   /** Rate: per coverage point that a node reaches for the first time; lower afterwards. */
-  AMBUSH(
+  TARGETED_FAULTS(
       1,
-      "targeted-faults",
+      "ambush",
       "Pause, isolate or power off a node right after it reaches a rare state, such as a lost election."),
   /** Rate: per access to shared memory. */
   RACE(
@@ -55,50 +55,56 @@ public enum SimulatorFault {
       "race",
       "Preempt threads of an unmodified Java server between two accesses to shared memory."),
   /** Enabled or disabled; it has no rate. */
-  ABSENCE(
+  THREAD_STALLS(
       1,
-      "thread-stalls",
+      "absence",
       "Suspend threads of an unmodified Java server for up to 0.5 s between two accesses to shared memory."),
   /** Enabled or disabled; it has no rate. */
-  STATICS(
+  STATIC_FIELD_RACES(
       1,
-      "static-field-races",
+      "statics",
       "Like thread-stalls, but also between accesses to static fields that are not volatile."),
   /** Rate: per change of a file; lower once that kind of change has occurred often. */
-  BLACKOUT(
+  CRASH_AFTER_WRITE(
       0.01,
-      "crash-after-write",
+      "blackout",
       "Cut the power of one, several or all nodes right after a file is written, renamed or removed."),
   /** Enabled or disabled; it has no rate. */
-  SILENCE(
+  IDLE_CLIENTS(
       1,
-      "idle-clients",
+      "silence",
       "Send no requests for ten election timeouts between healing and the final reads. This exposes nodes that make progress only when a request arrives."),
   /** Enabled or disabled; it has no rate. */
-  OPERATORS(
+  CONCURRENT_RECONFIGURATION(
       1,
-      "concurrent-reconfiguration",
+      "operators",
       "Run up to three uncoordinated membership changes at once, through any nodes."),
   /** Enabled or disabled; it has no rate. */
-  COUPS(
+  LEADER_CHURN(
       1,
-      "leader-churn",
+      "coups",
       "Isolate two to five leaders in a row, most of them as soon as they are elected.");
 
   /** The faults that affect individual messages. */
-  static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, REPETITION, DELAY);
+  static final List<SimulatorFault> MESSAGE_FAULTS = List.of(LOSS, DUPLICATION, DELAY);
 
   /** The opt-in faults. A seed never enables them; {@code --with} does. */
-  public static final List<SimulatorFault> ASKED_FOR =
-      List.of(ABSENCE, STATICS, BLACKOUT, SILENCE, OPERATORS, COUPS);
+  public static final List<SimulatorFault> OPT_IN =
+      List.of(
+          THREAD_STALLS,
+          STATIC_FIELD_RACES,
+          CRASH_AFTER_WRITE,
+          IDLE_CLIENTS,
+          CONCURRENT_RECONFIGURATION,
+          LEADER_CHURN);
 
   private final double maxRate;
-  private final String word;
+  private final String storedWord;
   private final String description;
 
-  SimulatorFault(double maxRate, String word, String description) {
+  SimulatorFault(double maxRate, String storedWord, String description) {
     this.maxRate = maxRate;
-    this.word = word;
+    this.storedWord = storedWord;
     this.description = description;
   }
 
@@ -109,12 +115,12 @@ public enum SimulatorFault {
 
   /** Returns the name that {@code --with} and {@code --without} use. */
   public String word() {
-    return word;
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
   /** Returns the name in stored results, which is also accepted as an alias of {@link #word}. */
   public String storedWord() {
-    return name().toLowerCase(Locale.ROOT);
+    return storedWord;
   }
 
   /** Returns what the fault does, in one or two sentences for users. */

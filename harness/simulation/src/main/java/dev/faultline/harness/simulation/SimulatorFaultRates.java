@@ -27,7 +27,7 @@ public record SimulatorFaultRates(
     Set<SimulatorFault> aimed) {
 
   private static final List<SimulatorFault> DRAWN_LAST =
-      List.of(SimulatorFault.AMBUSH, SimulatorFault.RACE);
+      List.of(SimulatorFault.TARGETED_FAULTS, SimulatorFault.RACE);
 
   private static final long MIN_HOP_NANOS = 200_000;
   private static final long MIN_SYNC_NANOS = 100_000;
@@ -59,7 +59,7 @@ public record SimulatorFaultRates(
     Map<SimulatorFault, Double> faults = new EnumMap<>(SimulatorFault.class);
     for (SimulatorFault fault : SimulatorFault.values()) {
       if (!DRAWN_LAST.contains(fault)
-          && !SimulatorFault.ASKED_FOR.contains(fault)
+          && !SimulatorFault.OPT_IN.contains(fault)
           && random.nextBoolean()) {
         faults.put(fault, random.nextDouble(fault.maxRate()));
       }

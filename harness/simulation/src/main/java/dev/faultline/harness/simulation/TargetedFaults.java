@@ -60,7 +60,7 @@ final class TargetedFaults {
    * a coverage point.
    */
   void heard(SimulatedHost host, Object message) {
-    if (host.world().rate(SimulatorFault.AMBUSH) > 0
+    if (host.world().rate(SimulatorFault.TARGETED_FAULTS) > 0
         && messages.of(message.getClass()) == Rarity.MOST) {
       reached(host, message.getClass().getName());
     }
@@ -71,7 +71,7 @@ final class TargetedFaults {
    * faults.
    */
   void reached(SimulatedHost host, String point) {
-    double share = host.world().rate(SimulatorFault.AMBUSH);
+    double share = host.world().rate(SimulatorFault.TARGETED_FAULTS);
     if (share == 0) {
       return;
     }

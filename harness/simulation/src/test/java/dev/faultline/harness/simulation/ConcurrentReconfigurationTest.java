@@ -109,7 +109,11 @@ class ConcurrentReconfigurationTest {
         scheduler,
         new SplittableRandom(seed),
         new SimulatorFaultRates(
-            1_000_000, 0, 2_000_000, Map.of(SimulatorFault.OPERATORS, 1.0), Set.of()),
+            1_000_000,
+            0,
+            2_000_000,
+            Map.of(SimulatorFault.CONCURRENT_RECONFIGURATION, 1.0),
+            Set.of()),
         new ClusterEvents() {
           @Override
           public void exited(NodeExit exit) {

@@ -26,7 +26,9 @@ class ElectionEntropyTest {
   @Test
   void thoseWhoDrawAtAboutTheSameTimeTie() {
     assertThat(
-            different(new SimulatorFaultRates(1, 0, 1, Map.of(SimulatorFault.TIE, 1.0), Set.of())))
+            different(
+                new SimulatorFaultRates(
+                    1, 0, 1, Map.of(SimulatorFault.SPLIT_VOTES, 1.0), Set.of())))
         .isEqualTo(20);
   }
 

@@ -30,13 +30,13 @@ class FailingDisksTest {
   /** Nodes that hardly write still sync for each election, so that the shares are large. */
   private static final Map<SimulatorFault, Double> BAD_DISKS =
       Map.of(
-          SimulatorFault.OUTAGE,
+          SimulatorFault.DISK_ERRORS,
           0.3,
-          SimulatorFault.DECAY,
+          SimulatorFault.BIT_ROT,
           1.0,
           SimulatorFault.STALL,
           0.2,
-          SimulatorFault.LEAP,
+          SimulatorFault.CLOCK_JUMP,
           0.01);
 
   private final VirtualScheduler scheduler = new VirtualScheduler();
@@ -68,7 +68,7 @@ class FailingDisksTest {
   @Test
   void powerThatFailsBetweenTwoChangesOfFilesTakesNothingThatWasPromised() {
     SimulatedCluster cluster =
-        cluster(Map.of(SimulatorFault.BLACKOUT, 0.5), "--snapshot-count", "5");
+        cluster(Map.of(SimulatorFault.CRASH_AFTER_WRITE, 0.5), "--snapshot-count", "5");
     cluster.startAll();
     scheduler.runFor(Duration.ofSeconds(5));
     int before = lives.size();
@@ -90,7 +90,7 @@ class FailingDisksTest {
   @Test
   void aLeaderStaysOnceAllIsHealed() {
     SimulatedCluster cluster =
-        cluster(Map.of(SimulatorFault.FLICKER, 0.5, SimulatorFault.LEAP, 0.5));
+        cluster(Map.of(SimulatorFault.POWER_LOSS, 0.5, SimulatorFault.CLOCK_JUMP, 0.5));
     cluster.startAll();
     cluster.startBackgroundFaults();
     scheduler.runFor(Duration.ofSeconds(5));

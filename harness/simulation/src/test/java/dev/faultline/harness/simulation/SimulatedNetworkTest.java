@@ -35,7 +35,7 @@ class SimulatedNetworkTest {
             1_000_000,
             LATE.longestDelayNanos(),
             1,
-            Map.of(SimulatorFault.REPETITION, 0.5),
+            Map.of(SimulatorFault.DUPLICATION, 0.5),
             Set.of());
     SimulatedNetwork network = new SimulatedNetwork(scheduler, new SplittableRandom(1), world);
     List<long[]> arrivals = new ArrayList<>();

@@ -18,12 +18,13 @@ class SimulatorFaultRatesTest {
           1,
           2,
           3,
-          Map.of(SimulatorFault.LOSS, 0.1, SimulatorFault.FLICKER, 0.2, SimulatorFault.DRIFT, 0.3),
+          Map.of(
+              SimulatorFault.LOSS, 0.1, SimulatorFault.POWER_LOSS, 0.2, SimulatorFault.DRIFT, 0.3),
           Set.of());
 
   @Test
   void withoutRemovesOnlyTheNamedFaults() {
-    assertThat(BAD.without(List.of(SimulatorFault.LOSS, SimulatorFault.FLICKER)))
+    assertThat(BAD.without(List.of(SimulatorFault.LOSS, SimulatorFault.POWER_LOSS)))
         .isEqualTo(new SimulatorFaultRates(1, 2, 3, Map.of(SimulatorFault.DRIFT, 0.3), Set.of()));
     assertThat(BAD.without(List.of())).isEqualTo(BAD);
   }
@@ -41,7 +42,7 @@ class SimulatorFaultRatesTest {
         Stream.generate(() -> SimulatorFaultRates.draw(random)).limit(1_000).toList();
     for (SimulatorFault fault : SimulatorFault.values()) {
       long count = worlds.stream().filter(world -> world.rate(fault) > 0).count();
-      if (SimulatorFault.ASKED_FOR.contains(fault)) {
+      if (SimulatorFault.OPT_IN.contains(fault)) {
         assertThat(count).isZero();
       } else {
         assertThat(count).isBetween(400L, 600L);
@@ -51,9 +52,9 @@ class SimulatorFaultRatesTest {
 
   @Test
   void withAddsToTheExistingFaults() {
-    SimulatorFaultRates more = BAD.with(List.of(SimulatorFault.BLACKOUT));
-    assertThat(more.rate(SimulatorFault.BLACKOUT)).isPositive();
-    assertThat(more.without(List.of(SimulatorFault.BLACKOUT))).isEqualTo(BAD);
+    SimulatorFaultRates more = BAD.with(List.of(SimulatorFault.CRASH_AFTER_WRITE));
+    assertThat(more.rate(SimulatorFault.CRASH_AFTER_WRITE)).isPositive();
+    assertThat(more.without(List.of(SimulatorFault.CRASH_AFTER_WRITE))).isEqualTo(BAD);
   }
 
   @Test

@@ -28,7 +28,7 @@ class TargetedFaultsTest {
   private final VirtualScheduler scheduler = new VirtualScheduler();
 
   private SimulatedCluster cluster(double share) {
-    return cluster(SimulatorFault.AMBUSH, share);
+    return cluster(SimulatorFault.TARGETED_FAULTS, share);
   }
 
   private SimulatedCluster cluster(SimulatorFault fault, double share) {
@@ -98,7 +98,7 @@ class TargetedFaultsTest {
 
   @Test
   void coupsDeposeLeadersUntilFaultsEnd() {
-    SimulatedCluster cluster = cluster(SimulatorFault.COUPS, 1);
+    SimulatedCluster cluster = cluster(SimulatorFault.LEADER_CHURN, 1);
     scheduler.runFor(Duration.ofMinutes(3));
     assertThat(cluster.moments()).containsKey("a leader made way because no majority answered");
     assertThat(term(cluster)).isGreaterThan(20);

@@ -95,7 +95,8 @@ final class LinuxMachine implements NodeMachine {
             setup.folder(),
             surroundings.seed().fork("disk of " + setup.node()).random(),
             surroundings.settings().calm(),
-            surroundings.breaksDisks() || surroundings.settings().rate(SimulatorFault.FLICKER) > 0,
+            surroundings.breaksDisks()
+                || surroundings.settings().rate(SimulatorFault.POWER_LOSS) > 0,
             setup.powerFails());
     disk.trace(setup.node(), surroundings, surroundings.scheduler()::nowNanos);
   }

@@ -393,10 +393,10 @@ public final class ProgramCluster extends VirtualCluster {
             .settings()
             .without(
                 EnumSet.of(
-                    SimulatorFault.FLICKER,
-                    SimulatorFault.ABSENCE,
-                    SimulatorFault.STATICS,
-                    SimulatorFault.BLACKOUT)));
+                    SimulatorFault.POWER_LOSS,
+                    SimulatorFault.THREAD_STALLS,
+                    SimulatorFault.STATIC_FIELD_RACES,
+                    SimulatorFault.CRASH_AFTER_WRITE)));
   }
 
   @Override

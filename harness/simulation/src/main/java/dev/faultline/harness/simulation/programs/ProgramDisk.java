@@ -158,7 +158,7 @@ public abstract class ProgramDisk {
 
   /** Requests a power loss with the probability of the background fault. */
   protected final void mayLosePower() {
-    if (world.occurs(SimulatorFault.FLICKER, random)) {
+    if (world.occurs(SimulatorFault.POWER_LOSS, random)) {
       requestPowerLoss();
     }
   }

@@ -306,7 +306,7 @@ final class JavaDisk extends ProgramDisk implements FileHooks.Disk {
    */
   @Override
   public void afterChange(String path) {
-    double share = world().rate(SimulatorFault.BLACKOUT);
+    double share = world().rate(SimulatorFault.CRASH_AFTER_WRITE);
     if (share == 0) {
       return;
     }

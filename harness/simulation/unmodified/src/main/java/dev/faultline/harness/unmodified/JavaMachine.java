@@ -54,8 +54,8 @@ final class JavaMachine implements NodeMachine {
             around.randomStream("blackouts of " + setup.node()),
             around.settings().calm(),
             around.breaksDisks()
-                || around.settings().rate(SimulatorFault.FLICKER) > 0
-                || around.settings().rate(SimulatorFault.BLACKOUT) > 0,
+                || around.settings().rate(SimulatorFault.POWER_LOSS) > 0
+                || around.settings().rate(SimulatorFault.CRASH_AFTER_WRITE) > 0,
             setup.powerFails());
     disk.trace(setup.node(), around, world::now);
   }

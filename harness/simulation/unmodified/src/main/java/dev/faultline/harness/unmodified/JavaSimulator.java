@@ -61,7 +61,7 @@ record JavaSimulator(SystemUnderTest system, SystemOptions options) implements S
 
     @Override
     public boolean sharesPowerFailures(SimulatorFaultRates settings) {
-      return settings.rate(SimulatorFault.BLACKOUT) > 0;
+      return settings.rate(SimulatorFault.CRASH_AFTER_WRITE) > 0;
     }
   }
 

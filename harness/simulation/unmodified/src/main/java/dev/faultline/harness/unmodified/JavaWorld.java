@@ -279,8 +279,8 @@ final class JavaWorld implements Hooks.World {
   /** Applies the preemption and stall rates in {@code settings}. */
   void setFaultRates(SimulatorFaultRates settings) {
     races = settings.rate(SimulatorFault.RACE);
-    Statics.countPlain = settings.rate(SimulatorFault.STATICS) > 0;
-    threadStalls.setEnabled(settings.rate(SimulatorFault.ABSENCE) > 0 || Statics.countPlain);
+    Statics.countPlain = settings.rate(SimulatorFault.STATIC_FIELD_RACES) > 0;
+    threadStalls.setEnabled(settings.rate(SimulatorFault.THREAD_STALLS) > 0 || Statics.countPlain);
   }
 
   /** Returns the step budget of the next slice. Client threads are never preempted. */

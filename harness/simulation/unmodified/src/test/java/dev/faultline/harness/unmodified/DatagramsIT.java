@@ -170,7 +170,7 @@ class DatagramsIT {
   @Test
   void aSeedDecidesWhichAreLostAndWhichComeTwice() throws Exception {
     Map<SimulatorFault, Double> faults =
-        Map.of(SimulatorFault.LOSS, 0.2, SimulatorFault.REPETITION, 0.2);
+        Map.of(SimulatorFault.LOSS, 0.2, SimulatorFault.DUPLICATION, 0.2);
     List<Integer> first = received("first", 1, faults);
 
     assertThat(first).isNotEqualTo(first.stream().sorted().toList());

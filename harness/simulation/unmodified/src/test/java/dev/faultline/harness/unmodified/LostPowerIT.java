@@ -105,7 +105,7 @@ class LostPowerIT {
   void aFileReturnsToAnEarlierState() throws Exception {
     assertThat(
             SimulatedProgram.run(
-                Cutter.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory))
+                Cutter.class, 1, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, directory))
         .containsExactly("true true", "[exit code 0]");
   }
 
@@ -142,7 +142,7 @@ class LostPowerIT {
   void aWriteIsTornAtABlockBoundary() throws Exception {
     assertThat(
             SimulatedProgram.run(
-                Tearer.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory))
+                Tearer.class, 1, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, directory))
         .containsExactly("true", "true", "[exit code 0]");
   }
 
@@ -156,7 +156,7 @@ class LostPowerIT {
   @Test
   void theNewestUnsyncedWritesAreLost() throws Exception {
     List<String> printed =
-        SimulatedProgram.run(Writer.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory);
+        SimulatedProgram.run(Writer.class, 1, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, directory);
 
     assertThat(printed).hasSize(4).startsWith("all").endsWith("a whole: true", "[exit code 0]");
     int left = Integer.parseInt(printed.get(1).substring("written: ".length()));
@@ -255,7 +255,7 @@ class LostPowerIT {
     Set<String> losers = new LinkedHashSet<>();
     for (String line :
         SimulatedProgram.run(
-            Recorder.class, 1, Map.of(SimulatorFault.FLICKER, 0.1), 1, directory)) {
+            Recorder.class, 1, Map.of(SimulatorFault.POWER_LOSS, 0.1), 1, directory)) {
       int colon = line.indexOf(": ");
       if (colon > 0) {
         String way = line.substring(0, colon);
@@ -292,7 +292,7 @@ class LostPowerIT {
   void aNodeThatNeverSyncsAlsoLosesPower() throws Exception {
     assertThat(
             SimulatedProgram.run(
-                Careless.class, 1, Map.of(SimulatorFault.FLICKER, 0.1), 1, directory))
+                Careless.class, 1, Map.of(SimulatorFault.POWER_LOSS, 0.1), 1, directory))
         .containsExactly("began again", "[exit code 0]");
   }
 
@@ -316,7 +316,8 @@ class LostPowerIT {
   @Test
   void powerMayFailRightAfterAFileWasWrittenOrRenamed() throws Exception {
     List<String> printed =
-        SimulatedProgram.run(Renamer.class, 1, Map.of(SimulatorFault.BLACKOUT, 1.0), 1, directory);
+        SimulatedProgram.run(
+            Renamer.class, 1, Map.of(SimulatorFault.CRASH_AFTER_WRITE, 1.0), 1, directory);
 
     assertThat(printed).startsWith("written").doesNotContain("unreachable");
     assertThat(printed.get(printed.size() - 2)).isIn("found 0 bytes", "found 10 bytes");
@@ -364,7 +365,8 @@ class LostPowerIT {
   @Test
   void namesAndMappedPagesAreLostUnlessTheyWereForced() throws Exception {
     List<String> printed =
-        SimulatedProgram.run(Changer.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory);
+        SimulatedProgram.run(
+            Changer.class, 1, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, directory);
 
     assertThat(printed).hasSize(2 * Changer.ROUNDS + 1);
     assertThat(new TreeSet<>(printed))
@@ -397,7 +399,7 @@ class LostPowerIT {
   void powerMayFailOnSeveralMachinesAtOnce() throws Exception {
     assertThat(
             SimulatedProgram.run(
-                Neighbour.class, 1, Map.of(SimulatorFault.BLACKOUT, 1.0), 3, directory))
+                Neighbour.class, 1, Map.of(SimulatorFault.CRASH_AFTER_WRITE, 1.0), 3, directory))
         .startsWith("begins", "begins")
         .endsWith("[exit code 0]");
   }

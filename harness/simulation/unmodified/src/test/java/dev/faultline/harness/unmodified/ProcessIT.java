@@ -257,7 +257,7 @@ class ProcessIT {
   void resourcesOfAKilledProcessAreAvailableAfterARestart() throws Exception {
     assertThat(
             SimulatedProgram.run(
-                Mortal.class, 1, Map.of(SimulatorFault.FLICKER, 1.0), 1, directory))
+                Mortal.class, 1, Map.of(SimulatorFault.POWER_LOSS, 1.0), 1, directory))
         .containsExactly("[exit code 0]");
   }
 

@@ -236,7 +236,7 @@ class SharedClassesIT {
         .containsExactly("each once", "[exit code 0]");
     assertThat(
             SimulatedProgram.run(
-                CheckThenAct.class, 1, Map.of(SimulatorFault.ABSENCE, 1.0), 1, lasting))
+                CheckThenAct.class, 1, Map.of(SimulatorFault.THREAD_STALLS, 1.0), 1, lasting))
         .containsExactly("some twice", "[exit code 0]");
   }
 
@@ -277,11 +277,11 @@ class SharedClassesIT {
 
     assertThat(
             SimulatedProgram.run(
-                PlainCounter.class, 1, Map.of(SimulatorFault.ABSENCE, 1.0), 1, absent))
+                PlainCounter.class, 1, Map.of(SimulatorFault.THREAD_STALLS, 1.0), 1, absent))
         .containsExactly("each once", "[exit code 0]");
     assertThat(
             SimulatedProgram.run(
-                PlainCounter.class, 1, Map.of(SimulatorFault.STATICS, 1.0), 1, plain))
+                PlainCounter.class, 1, Map.of(SimulatorFault.STATIC_FIELD_RACES, 1.0), 1, plain))
         .containsExactly("some twice", "[exit code 0]");
   }
 }
