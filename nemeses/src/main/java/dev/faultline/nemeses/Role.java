@@ -7,8 +7,8 @@ import java.util.List;
  *
  * @param uses the roles that its nodes connect to; includes this role if they connect to each other
  * @param reportsLeader whether its nodes report which of them is the leader
- * @param optionalFaults the faults that it supports and other roles may not: its custom faults, and
- *     {@code member}
+ * @param optionalFaults the faults that it supports and other roles may not: its custom faults,
+ *     {@code member}, and variants such as {@code clock:offset}
  */
 public record Role(
     String name,

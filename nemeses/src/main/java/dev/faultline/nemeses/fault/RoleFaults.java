@@ -30,7 +30,12 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     List<Variant> variants = new ArrayList<>();
     if (!affectsLinks(kind)) {
       if (scope.others().isEmpty() && isAvailable(kind, role)) {
-        variants.addAll(within.variants(kind));
+        for (Variant variant : within.variants(kind)) {
+          List<String> only = rolesListing(kind, variant);
+          if (only.isEmpty() || only.contains(role.name())) {
+            variants.add(variant);
+          }
+        }
       }
     } else {
       if (kind == StandardFault.PARTITION && scope.others().isEmpty() && role.hasPeers()) {
@@ -70,6 +75,15 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
 
   private boolean isAvailable(FaultKind kind, Role role) {
     return !isOptional(kind) || role.optionalFaults().contains(kind.word());
+  }
+
+  /** Returns the only roles that support a variant, or an empty list if it is not restricted. */
+  List<String> rolesListing(FaultKind kind, Variant variant) {
+    String name = kind.word() + ":" + variant.word();
+    return roles.all().stream()
+        .filter(role -> role.optionalFaults().contains(name))
+        .map(Role::name)
+        .toList();
   }
 
   /** A custom fault that no role lists comes from a plugin, and applies to any role. */
@@ -146,6 +160,11 @@ record RoleFaults(SupportedFaults cluster, Roles roles) {
     }
     cluster.require(
         new FaultSpec(kind, Optional.empty()), kind.needs(kind.variants().getFirst(), 1));
+    if (kind == StandardFault.CLOCK) {
+      throw new PlanException(
+          "the role '%s' does not support %s".formatted(scope.role().name(), spec),
+          "Declare the role's 'clock', or choose another target.");
+    }
     if (!affectsLinks(kind)) {
       throw new PlanException(
           "%s is not possible for %s".formatted(spec, describe(scope)),

@@ -140,6 +140,7 @@ public record SupportedFaults(
     missing.addAll(needed);
     missing.removeAll(capabilities);
     if (missing.isEmpty()) {
+      requireTargetIfRestricted(spec);
       return;
     }
     throw new PlanException(
@@ -148,6 +149,19 @@ public record SupportedFaults(
                 spec, missing.stream().map(Capability::words).collect(Collectors.joining(" and "))),
         "Remove it or use another --cluster. This cluster supports: %s."
             .formatted(String.join(", ", names())));
+  }
+
+  private void requireTargetIfRestricted(FaultSpec spec) {
+    if (spec.target().isEmpty() && spec.variant().isPresent()) {
+      List<String> only =
+          new RoleFaults(this, roles).rolesListing(spec.kind(), spec.variant().get());
+      if (!only.isEmpty()) {
+        throw new PlanException(
+            spec + " works only for " + String.join(", ", only),
+            "Name the role, as in %s."
+                .formatted(new FaultSpec(spec.kind(), spec.variant(), only.getFirst())));
+      }
+    }
   }
 
   private static PlanException unknown(FaultSpec spec, List<String> names) {

@@ -156,6 +156,13 @@ public record CapabilityTable(
         .toList();
   }
 
+  /** {@link ClusterLayout#rolesOf} confines a clock fault to the roles that support it. */
+  private boolean anyRoleHas(Timekeeping clock) {
+    return system.timekeeping() == clock
+        || system.roles(List.of()).nodes().stream()
+            .anyMatch(node -> system.systemOf(node).timekeeping() == clock);
+  }
+
   private boolean meets(Requirement requirement) {
     return switch (requirement) {
       case STATUS -> system.reportsStatus();
@@ -170,8 +177,8 @@ public record CapabilityTable(
               .filter(image -> image.dataDirectory().isEmpty())
               .isEmpty();
       case WALL_CLOCK -> system.timekeeping().mayUseWallClock();
-      case LIBC_CLOCK -> system.timekeeping() == Timekeeping.LIBC;
-      case SERVED_CLOCK -> system.timekeeping() == Timekeeping.SERVED;
+      case LIBC_CLOCK -> anyRoleHas(Timekeeping.LIBC);
+      case SERVED_CLOCK -> anyRoleHas(Timekeeping.SERVED);
       case FAKETIME -> FakeTime.isInstalled();
       case SET_CLOCKS -> mayChangeHostClocks;
     };

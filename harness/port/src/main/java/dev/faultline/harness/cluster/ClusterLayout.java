@@ -57,7 +57,7 @@ public record ClusterLayout(
    */
   public static Roles rolesOf(
       SystemUnderTest system, List<String> nodes, ClusterKind kind, LinkBackend links) {
-    Roles roles = system.roles(nodes);
+    Roles roles = new RoleClocks(system, kind).addTo(system.roles(nodes));
     if (links != LinkBackend.PROXIES || kind != ClusterKind.PROCESS || roles.named().isEmpty()) {
       return roles;
     }

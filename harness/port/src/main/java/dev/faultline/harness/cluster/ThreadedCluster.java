@@ -256,12 +256,12 @@ public final class ThreadedCluster implements ManagedCluster {
 
   @Override
   public CompletionStage<Void> setClock(String node, ClockState state) {
-    return servesClocks() ? probes.setClock(node, state) : act(node, one -> one.setClock(state));
+    return servesClock(node) ? probes.setClock(node, state) : act(node, one -> one.setClock(state));
   }
 
   @Override
   public CompletionStage<ClockReading> readClock(String node) {
-    return servesClocks() ? probes.readClock(node) : ask(node, ClusterNode::readClock);
+    return servesClock(node) ? probes.readClock(node) : ask(node, ClusterNode::readClock);
   }
 
   @Override
@@ -305,8 +305,8 @@ public final class ThreadedCluster implements ManagedCluster {
     return BlockingProbe.ask(() -> question.of(Objects.requireNonNull(nodes.get(name), name)));
   }
 
-  private boolean servesClocks() {
-    return layout.system().timekeeping() == Timekeeping.SERVED;
+  private boolean servesClock(String node) {
+    return layout.system().systemOf(node).timekeeping() == Timekeeping.SERVED;
   }
 
   @Override

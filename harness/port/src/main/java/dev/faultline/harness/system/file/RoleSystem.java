@@ -290,7 +290,7 @@ record RoleSystem(
     return clientRole().system().peerRouting();
   }
 
-  /** A clock fault may hit any role, so a kind of timekeeping counts only if all roles have it. */
+  /** Returns the timekeeping that all roles share. Use {@link #systemOf} for that of one role. */
   @Override
   public Timekeeping timekeeping() {
     List<Timekeeping> kinds =

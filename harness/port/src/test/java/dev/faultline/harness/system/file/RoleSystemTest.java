@@ -7,22 +7,32 @@ import com.google.common.collect.Maps;
 import dev.faultline.harness.EnvironmentException;
 import dev.faultline.harness.Loopback;
 import dev.faultline.harness.UserError;
+import dev.faultline.harness.cluster.CapabilityTable;
+import dev.faultline.harness.cluster.ClusterKind;
+import dev.faultline.harness.cluster.ClusterLayout;
+import dev.faultline.harness.cluster.LinkBackend;
+import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.system.DrivenSystem;
 import dev.faultline.harness.system.NodeAddresses;
 import dev.faultline.harness.system.SetupStep;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.SystemUnderTest;
 import dev.faultline.harness.system.driver.HttpDriver;
+import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.SupportedFaults;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +98,41 @@ class RoleSystemTest {
                 options)
             .words();
     return words.subList(1, words.size());
+  }
+
+  @Test
+  void aClockFaultNeedsOnlyItsTargetToDeclareAClock() throws IOException {
+    SystemUnderTest shop =
+        read(
+            SHOP.replace("count: 2", "count: 2\n    clock: libc")
+                .replace("after: db,", "after: db, clock: served,"));
+    assertThat(
+            new CapabilityTable(Platform.PROCESS, LinkBackend.DIRECT, shop, false).capabilities())
+        .contains(Capability.CLOCK_RATE);
+
+    SupportedFaults real = supported(shop, ClusterKind.PROCESS);
+    List<String> faults =
+        List.of(
+            "clock:app:offset",
+            "clock:app:rate",
+            "clock:worker:offset",
+            "clock:worker:rate",
+            "clock:db");
+    assertThat(faults)
+        .filteredOn(name -> real.includes(FaultSpec.parse(name)))
+        .containsExactly("clock:app:offset", "clock:worker:rate");
+    assertThatThrownBy(() -> real.require(FaultSpec.parse("clock:offset"), Set.of()))
+        .hasMessage("clock:offset works only for app");
+
+    SupportedFaults simulated = supported(shop, ClusterKind.SIMULATED);
+    assertThat(faults).allMatch(name -> simulated.includes(FaultSpec.parse(name)));
+  }
+
+  private static SupportedFaults supported(SystemUnderTest system, ClusterKind kind) {
+    return new SupportedFaults(
+        ClusterLayout.rolesOf(system, List.of(), kind, LinkBackend.DIRECT),
+        EnumSet.allOf(Capability.class),
+        List.of());
   }
 
   @Test
