@@ -8,6 +8,7 @@ import com.fasterxml.jackson.annotation.OptBoolean;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.assertions.Nearness;
 import dev.faultline.harness.FileTree;
+import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
@@ -243,7 +244,9 @@ public final class HuntRecord {
    * hunt that an older release stored keeps its verdict.
    */
   public Optional<String> evidenceGap(GivenOptions given) {
-    if (tested == null && totals.runs() > 0) {
+    boolean foundInjectedBug =
+        !accepted.isEmpty() && given.text(ClusterSettings.DEVIATION).isPresent();
+    if (foundInjectedBug || (tested == null && totals.runs() > 0)) {
       return Optional.empty();
     }
     return evidence()

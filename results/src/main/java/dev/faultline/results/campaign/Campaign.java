@@ -176,7 +176,11 @@ public record Campaign(
     Map<String, SeriesEvidence> tested = new LinkedHashMap<>();
     for (Cell cell : cells) {
       RunOutcome outcome = cell.outcome();
-      if (outcome != null && outcome.evidence() != null && (outcome.passed() || accepts(cell))) {
+      // A configuration with an injected bug is meant to show that bug.
+      if (cell.deviation() == null
+          && outcome != null
+          && outcome.evidence() != null
+          && (outcome.passed() || accepts(cell))) {
         tested.merge(cell.place(), outcome.evidence(), SeriesEvidence::and);
       }
     }
