@@ -227,7 +227,9 @@ record LoadedSystem(
           "services", "no service under 'clients' is a node; add one to --services");
     }
     if (!known.isEmpty() && cluster.kind() != ClusterKind.DOCKER) {
-      throw new UserError("cluster", "Compose services always run in containers; remove --cluster");
+      throw new UserError(
+          "cluster",
+          "Compose services always run in containers; remove --cluster, and use 'campaign' instead of 'hunt'");
     }
   }
 

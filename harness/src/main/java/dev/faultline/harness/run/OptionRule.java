@@ -128,18 +128,8 @@ record OptionRule(Reason refusal, Reason warning) {
                               || kind == StandardFault.PARTITION
                               || kind == StandardFault.PAUSE),
                   "no fault kills a node"));
-      // Hunts give the faults of Java servers to in-process plugins, which have no variants.
-      case "with" ->
-          new OptionRule(
-              run ->
-                  declared
-                      .in(run)
-                      .or(() ->
-                          unsupportedFault(run)
-                              .filter(unused ->
-                                  run.simulatesPrograms()
-                                      || !run.simulator().orElseThrow().variants().isEmpty())),
-              OptionRule::unsupportedFault);
+      // Released hunts gave the faults of Java servers to every simulator.
+      case "with" -> new OptionRule(declared, OptionRule::unsupportedFault);
       case String name when ALWAYS_USED.contains(name) -> warning(OptionRule::never);
       case String name when REQUESTS.contains(name) -> refusing(declared);
       case String name when TUNINGS.contains(name) -> warning(declared);

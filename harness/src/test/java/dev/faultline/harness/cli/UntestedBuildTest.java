@@ -68,7 +68,6 @@ class UntestedBuildTest {
     "run --endpoints=127.0.0.1:1, requires --cluster existing",
     "run --with=leader-churn, requires --cluster simulated",
     "run --upgrade-rollback=full, requires --upgrade-to",
-    "run --cluster=simulated --with=thread-stalls, does not have thread-stalls",
     "run --cluster=existing --endpoints=127.0.0.1:1 --nodes=3, is one node",
     "hunt --upgrade-rollback=full, requires --upgrade-to",
     "'compare --systems=raft,paxos --hosts=a', requires --cluster ssh",
@@ -86,11 +85,13 @@ class UntestedBuildTest {
     assertThat(campaign(SMALL + "hosts: a", "").err())
         .containsIgnoringWhitespaces("small.yaml:6", "would have no effect");
 
-    Ran overridden = campaign(SMALL + "hosts: a\ntxn-length: 2", "--cluster=simulated");
+    Ran overridden =
+        campaign(SMALL + "hosts: a\ntxn-length: 2\nwith: thread-stalls", "--cluster=simulated");
 
     assertThat(overridden.status()).isZero();
     assertThat(overridden.err())
-        .containsIgnoringWhitespaces("'hosts' is ignored", "'txn-length' is ignored");
+        .containsIgnoringWhitespaces(
+            "'hosts' is ignored", "'txn-length' is ignored", "does not have thread-stalls");
     assertThat(last().campaign().outcomes().getFirst().again()).doesNotContain("--hosts");
   }
 
