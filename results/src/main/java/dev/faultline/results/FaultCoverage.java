@@ -29,7 +29,7 @@ public final class FaultCoverage {
     List<String> missed = new ArrayList<>(nodes);
     effective.forEach(
         fault -> missed.removeAll(fault.targets().isEmpty() ? nodes : fault.targets()));
-    effective.forEach(fault -> missed.removeAll(FaultDescription.otherEnd(fault)));
+    effective.forEach(fault -> missed.removeAll(fault.attributes().peers()));
     List<String> parts = new ArrayList<>();
     if (!missed.isEmpty()) {
       parts.add(String.join(", ", missed));

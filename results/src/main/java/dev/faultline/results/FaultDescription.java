@@ -12,19 +12,7 @@ import java.util.List;
  */
 public final class FaultDescription {
 
-  /** In a fault's detail, precedes the nodes at the other end of the links that it affects. */
-  public static final String OTHER_END = "; other end ";
-
   private FaultDescription() {}
-
-  /** Returns the nodes at the other end of a fault's links; empty if that is any node. */
-  static List<String> otherEnd(FaultWindow fault) {
-    int at = fault.detail().indexOf(OTHER_END);
-    return at < 0
-        ? List.of()
-        : List.of(
-            fault.detail().substring(at + OTHER_END.length()).replaceFirst(": .*", "").split(", "));
-  }
 
   /** Formats a count of faults of one kind: {@code 1 kill}, {@code 3 slow links}. */
   static String counted(long number, String kind) {
@@ -63,15 +51,12 @@ public final class FaultDescription {
       return describeUnknown(fault);
     }
     String nodes = ScreenText.listed(fault.targets());
-    String change = change(fault);
-    if (!change.isEmpty()) {
-      return change.formatted(nodes);
-    }
-    String others = ScreenText.listed(otherEnd(fault));
+    String description = fault.attributes().description();
+    String others = ScreenText.listed(fault.attributes().peers());
     String links = others.isEmpty() ? nodes : nodes + " with " + others;
     if (isCallFault(fault)) {
       return fault.effect() == FaultWindow.Effect.EFFECTIVE
-          ? fault.detail().split(": ", 2)[1]
+          ? description
           : fault.fault() + " at " + nodes + ", which hit no call";
     }
     return switch (fault.fault()) {
@@ -84,34 +69,26 @@ public final class FaultDescription {
       case "reset" -> "connections of " + links + " reset repeatedly";
       case "bandwidth" -> "limited bandwidth on the links of " + links;
       case "slice" -> "traffic of " + links + " split into small pieces";
-      case "clock" -> "clocks of " + nodes + " " + fault.detail().replaceFirst("^.*: ", "");
+      case "clock" -> "clocks of " + nodes + " " + (description.isEmpty() ? "skewed" : description);
       case "disk" -> disk(fault, nodes);
-      case String kind when (kind + ":" + shape(fault)).equals("failpoint:error") ->
-          "error at " + nodes + " " + place(fault);
-      case String kind when (kind + ":" + shape(fault)).equals("failpoint:stall") ->
-          "a thread of " + nodes + " stalled " + place(fault);
       case "partition" -> partition(fault, nodes, others.isEmpty() ? "the others" : others);
-      // The detail of a custom fault may only list its nodes.
-      default ->
-          fault.detail().equals(shape(fault) + " " + String.join(", ", fault.targets()))
-              ? fault.fault() + " at " + nodes
-              : describeUnknown(fault);
+      default -> byVariant(fault, nodes, description);
     };
   }
 
   /**
-   * Returns whether {@code fault} is aimed at a single call. Once it has hit one, its detail
-   * describes that.
+   * Returns whether {@code fault} is aimed at a single call. Once it has hit one, its description
+   * names it.
    */
   private static boolean isCallFault(FaultWindow fault) {
     return List.of("lost-reply", "failed-call", "slow-call", "call-crash").contains(fault.fault())
-        && fault.detail().contains(": ");
+        && !fault.attributes().description().isEmpty();
   }
 
   /** Describes the end of a fault: {@code n1 restarted}, {@code n1 resumed}. */
   public static String end(FaultWindow fault) {
     String nodes = ScreenText.listed(fault.targets());
-    if (restarts(fault)) {
+    if (fault.keepsTargetsDown()) {
       return nodes + " restarted";
     }
     return switch (fault.targets().isEmpty() ? "" : fault.fault()) {
@@ -123,48 +100,28 @@ public final class FaultDescription {
     };
   }
 
-  /**
-   * Returns the variant of a fault, such as {@code isolate-leader}, which users write after the
-   * kind and a colon. It is the first word of the fault's detail, and may be empty.
-   */
-  public static String shape(FaultWindow fault) {
-    return fault.detail().split(" ", 2)[0];
-  }
-
-  /** Returns whether the fault keeps its targets down, and then starts them again. */
-  public static boolean restarts(FaultWindow fault) {
-    boolean hasCrashed =
-        isCallFault(fault)
-            && fault.fault().equals("call-crash")
-            && fault.effect() == FaultWindow.Effect.EFFECTIVE;
-    return !fault.targets().isEmpty()
-        && (fault.fault().equals("kill") || hasCrashed || !change(fault).isEmpty());
-  }
-
-  /**
-   * Returns a format for an upgrade, a corruption or a crash at a failpoint, and otherwise an empty
-   * string. The variant distinguishes these from custom faults of the same name.
-   */
-  private static String change(FaultWindow fault) {
-    return switch (fault.fault() + ":" + shape(fault)) {
-      case "upgrade:forward" -> "%s upgraded";
-      case "upgrade:rollback" -> "%s rolled back";
-      case "corrupt:bit-flip" -> "bits flipped in a file of %s";
-      case "corrupt:truncate" -> "a file of %s truncated";
-      case "failpoint:crash" -> "%s killed " + place(fault);
-      case "failpoint:power-loss" -> "power loss at %s " + place(fault);
-      case "corrupt:restore" -> "a file of %s replaced by an old copy";
-      default -> "";
+  /** The variant distinguishes these built-in faults from custom faults of the same name. */
+  private static String byVariant(FaultWindow fault, String nodes, String description) {
+    String variant = fault.attributes().variant();
+    return switch (fault.fault() + ":" + variant) {
+      case "upgrade:forward" -> nodes + " upgraded";
+      case "upgrade:rollback" -> nodes + " rolled back";
+      case "corrupt:bit-flip" -> "bits flipped in a file of " + nodes;
+      case "corrupt:truncate" -> "a file of " + nodes + " truncated";
+      case "corrupt:restore" -> "a file of " + nodes + " replaced by an old copy";
+      case "failpoint:crash" -> nodes + " killed " + description;
+      case "failpoint:power-loss" -> "power loss at " + nodes + " " + description;
+      case "failpoint:error" -> "error at " + nodes + " " + description;
+      case "failpoint:stall" -> "a thread of " + nodes + " stalled " + description;
+      default ->
+          description.isEmpty() && !variant.isEmpty()
+              ? fault.fault() + " at " + nodes
+              : describeUnknown(fault);
     };
   }
 
-  /** Returns where a failpoint acted, such as {@code after fsync:db}. */
-  public static String place(FaultWindow fault) {
-    return fault.detail().substring(fault.detail().indexOf(": ") + 1).strip().replace("%", "");
-  }
-
   private static String partition(FaultWindow fault, String nodes, String others) {
-    return switch (shape(fault)) {
+    return switch (fault.attributes().variant()) {
       case "isolate-one", "isolate-leader", "halves", "majority-minority", "one", "leader", "all" ->
           nodes + " cut off from " + others;
       case "mute", "mute-leader" -> "messages from " + nodes + " lost";
@@ -178,7 +135,7 @@ public final class FaultDescription {
   }
 
   private static String disk(FaultWindow fault, String nodes) {
-    return switch (shape(fault)) {
+    return switch (fault.attributes().variant()) {
       case "slow" -> "slow disk at " + nodes;
       case "full" -> "full disk at " + nodes;
       case "error" -> "failing disk at " + nodes;

@@ -74,7 +74,7 @@ public record LeaderTimeline(List<Term> terms) {
 
   private static long killed(FaultWindows nemesis, String node, long afterNanos) {
     return nemesis.windows().stream()
-        .filter(fault -> FaultDescription.restarts(fault) && fault.targets().contains(node))
+        .filter(fault -> fault.keepsTargetsDown() && fault.targets().contains(node))
         .filter(fault -> fault.effect() != FaultWindow.Effect.SKIPPED)
         .mapToLong(FaultWindow::startNanos)
         .filter(nanos -> nanos > afterNanos)

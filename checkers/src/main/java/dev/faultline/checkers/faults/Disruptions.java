@@ -9,12 +9,6 @@ import org.jspecify.annotations.Nullable;
 /** Answers what the faults of a run may have done to a store. Times are history indexes. */
 public final class Disruptions {
 
-  /** The built-in faults. Unlike maintenance and custom faults, they send no requests. */
-  private static final List<String> BUILT_IN =
-      List.of(
-          "partition kill pause slow lossy reset bandwidth slice disconnect clock member disk upgrade corrupt failpoint lost-reply failed-call slow-call call-crash"
-              .split(" "));
-
   private final List<FaultWindow> faults;
   private final List<Phase> powerFailures;
   private final int firstCompaction;
@@ -29,7 +23,7 @@ public final class Disruptions {
     // A compaction that reported an error counts as skipped, but may still have taken effect.
     this.firstCompaction =
         windows.windows().stream()
-            .filter(Disruptions::mayCompact)
+            .filter(fault -> fault.attributes().custom())
             .mapToInt(FaultWindow::startEvent)
             .min()
             .orElse(Integer.MAX_VALUE);
@@ -37,19 +31,6 @@ public final class Disruptions {
 
   public static Disruptions of(History history) {
     return new Disruptions(FaultWindows.of(history));
-  }
-
-  private static boolean mayCompact(FaultWindow fault) {
-    return !BUILT_IN.contains(fault.fault());
-  }
-
-  private static boolean mayCrash(FaultWindow fault) {
-    return switch (fault.fault()) {
-      case "kill", "upgrade", "corrupt", "call-crash" -> true;
-      case "failpoint" -> !fault.detail().startsWith("stall");
-      case "disk" -> fault.detail().contains("lost-writes");
-      default -> false;
-    };
   }
 
   /**
@@ -64,7 +45,7 @@ public final class Disruptions {
   public boolean mayHaveRestarted(@Nullable String node, int fromEvent, int toEvent) {
     return node != null
         && (faults.stream()
-                .filter(fault -> mayCrash(fault) && fault.targets().contains(node))
+                .filter(fault -> fault.attributes().restarts() && fault.targets().contains(node))
                 .anyMatch(fault -> fault.isActiveBetween(fromEvent, toEvent))
             || powerFailures.stream()
                 .filter(phase -> phase.event() >= fromEvent && phase.event() <= toEvent)

@@ -1,5 +1,6 @@
 package dev.faultline.checkers.faults;
 
+import dev.faultline.checkers.json.Json;
 import java.util.List;
 import java.util.Locale;
 
@@ -27,7 +28,8 @@ public record FaultWindow(
     long stopNanos,
     Effect effect,
     int startEvent,
-    int stopEvent) {
+    int stopEvent,
+    FaultAttributes attributes) {
 
   /** The stop time of a fault that was never removed. */
   public static final long NEVER = -1;
@@ -58,6 +60,35 @@ public record FaultWindow(
     targets = List.copyOf(targets);
   }
 
+  /** Creates the window of a fault whose events record no attributes. */
+  public FaultWindow(
+      String id,
+      String fault,
+      String detail,
+      List<String> targets,
+      long startNanos,
+      long stopNanos,
+      Effect effect,
+      int startEvent,
+      int stopEvent) {
+    this(
+        id,
+        fault,
+        detail,
+        targets,
+        startNanos,
+        stopNanos,
+        effect,
+        startEvent,
+        stopEvent,
+        LegacyFaultEvents.infer(fault, detail, targets, effect));
+  }
+
+  /** Returns whether the fault keeps some nodes down, and then starts them again. */
+  public boolean keepsTargetsDown() {
+    return attributes.down() && !targets.isEmpty();
+  }
+
   public boolean isStopped() {
     return stopEvent >= 0;
   }
@@ -72,7 +103,22 @@ public record FaultWindow(
 
   FaultWindow stopped(long nanos, int event) {
     return new FaultWindow(
-        id, fault, detail, targets, startNanos, nanos, effect, startEvent, event);
+        id, fault, detail, targets, startNanos, nanos, effect, startEvent, event, attributes);
+  }
+
+  /** Returns a copy with the attributes in the value of an event, if it has any. */
+  FaultWindow withAttributesOf(Json value) {
+    return new FaultWindow(
+        id,
+        fault,
+        detail,
+        targets,
+        startNanos,
+        stopNanos,
+        effect,
+        startEvent,
+        stopEvent,
+        FaultAttributes.read(value).orElse(attributes));
   }
 
   /** Returns a copy with the kind, detail, targets and effect that a later event reported. */

@@ -1,8 +1,8 @@
 package dev.faultline.checkers.faults;
 
-import static dev.faultline.checkers.json.Members.elements;
 import static dev.faultline.checkers.json.Members.member;
 import static dev.faultline.checkers.json.Members.text;
+import static dev.faultline.checkers.json.Members.texts;
 
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.json.Json;
@@ -108,31 +108,33 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
     Json value = history.value(event);
     String id = text(value, "id");
     return new FaultWindow(
-        id.isEmpty() ? "#" + event : id, // Without an id, the event index identifies it.
-        text(value, "fault"),
-        text(value, "detail"),
-        texts(value, "targets"),
-        history.timeNanos(event),
-        FaultWindow.NEVER,
-        effect(value),
-        event,
-        -1);
+            id.isEmpty() ? "#" + event : id, // Without an id, the event index identifies it.
+            text(value, "fault"),
+            text(value, "detail"),
+            texts(value, "targets"),
+            history.timeNanos(event),
+            FaultWindow.NEVER,
+            effect(value),
+            event,
+            -1)
+        .withAttributesOf(value);
   }
 
   /** Merges the windows parsed from a fault's start event and its stop event. */
   private static FaultWindow ended(FaultWindow begun, FaultWindow end, Json value) {
     return new FaultWindow(
-        begun.id(),
-        begun.fault(),
-        end.detail().isEmpty() ? begun.detail() : end.detail(),
-        end.targets().isEmpty() ? begun.targets() : end.targets(),
-        member(value, PLACED) instanceof Json.Int(long placedNanos)
-            ? placedNanos
-            : begun.startNanos(),
-        end.startNanos(),
-        end.effect(),
-        begun.startEvent(),
-        end.startEvent());
+            begun.id(),
+            begun.fault(),
+            end.detail().isEmpty() ? begun.detail() : end.detail(),
+            end.targets().isEmpty() ? begun.targets() : end.targets(),
+            member(value, PLACED) instanceof Json.Int(long placedNanos)
+                ? placedNanos
+                : begun.startNanos(),
+            end.startNanos(),
+            end.effect(),
+            begun.startEvent(),
+            end.startEvent())
+        .withAttributesOf(value);
   }
 
   private static FaultWindow.Effect effect(Json value) {
@@ -142,12 +144,5 @@ public record FaultWindows(List<FaultWindow> windows, List<Phase> phases) {
       case "ineffective" -> FaultWindow.Effect.INEFFECTIVE;
       default -> FaultWindow.Effect.PENDING;
     };
-  }
-
-  private static List<String> texts(Json value, String name) {
-    return elements(value, name).stream()
-        .filter(Json.Text.class::isInstance)
-        .map(text -> ((Json.Text) text).value())
-        .toList();
   }
 }

@@ -13,7 +13,8 @@
  * }</pre>
  *
  * <p>The optional member {@code seen} describes the fault's observed effect, or why it was not
- * applied. The optional member {@code toldBy} indicates that another tool injected it.
+ * applied. The optional member {@code toldBy} indicates that another tool injected it. {@link
+ * dev.faultline.checkers.faults.FaultAttributes} describes the other members.
  *
  * <p>A {@code phase} event marks the progress of the run: {@code main}, {@code heal}, {@code
  * recovered}, {@code final} or {@code end}. The phase {@code main} has the members {@code faults}

@@ -34,4 +34,12 @@ public final class Members {
   public static List<Json> elements(Json value) {
     return value instanceof Json.Array(List<Json> values) ? values : List.of();
   }
+
+  /** Returns the strings in an array member. */
+  public static List<String> texts(Json object, String name) {
+    return elements(object, name).stream()
+        .filter(Json.Text.class::isInstance)
+        .map(text -> ((Json.Text) text).value())
+        .toList();
+  }
 }

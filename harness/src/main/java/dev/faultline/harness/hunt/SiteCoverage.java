@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
+import dev.faultline.checkers.faults.FaultAttributes;
 import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -12,7 +13,6 @@ import dev.faultline.harness.simulation.sites.CallSite;
 import dev.faultline.harness.simulation.sites.SiteCount;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.StandardFault;
-import dev.faultline.results.FaultDescription;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -108,19 +108,19 @@ public final class SiteCoverage {
   }
 
   /**
-   * The place of a failpoint begins with its timing, and ends with its site. A failpoint for any
-   * rename or sync is no attempt, because it would keep other actions away from the site it hits.
+   * A failpoint for any rename or sync is no attempt, because it would keep other actions away from
+   * the site it hits.
    *
    * @param aimed the run's {@code --failpoint} option
    */
   private void addFailpoint(FaultWindow window, String aimed) {
-    List<String> place = List.of(FaultDescription.place(window).split(" "));
+    FaultAttributes failpoint = window.attributes();
     List<String> hits =
         window.effect() == FaultWindow.Effect.EFFECTIVE
-            ? List.of(FaultDescription.shape(window) + " " + place.getFirst())
+            ? List.of(failpoint.variant() + " " + failpoint.timing())
             : List.of();
     sites.computeIfPresent(
-        place.getLast(),
+        failpoint.site(),
         (name, site) -> site.and(new Site(0, 0, hits, aimed.contains(name) ? 1 : 0, 0, 0)));
   }
 

@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.faults.FaultAttributes;
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.json.Json;
@@ -10,10 +11,12 @@ import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
 import dev.faultline.harness.nemesis.Restarts;
 import dev.faultline.nemeses.Damage;
+import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.Fault;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.PartitionShape;
-import dev.faultline.results.FaultDescription;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -195,7 +198,9 @@ final class FaultReporter implements FaultLog {
     value.put("fault", Json.of(fault.fault().kind().word()));
     value.put("targets", new Json.Array(fault.targets().stream().map(Json::of).toList()));
     value.put("effect", Json.of(fault.effect().word()));
-    value.put("detail", Json.of(detail(fault)));
+    FaultAttributes attributes = attributes(fault);
+    value.put("detail", Json.of(detail(attributes, fault.targets())));
+    value.putAll(attributes.members());
     if (!fault.detail().isEmpty()) {
       value.put("seen", Json.of(fault.detail()));
     }
@@ -232,10 +237,10 @@ final class FaultReporter implements FaultLog {
     return fault.detail().isEmpty() ? "" : " (" + fault.detail() + ")";
   }
 
-  /** Returns the part of a fault's detail that names the other end of its links, if it has one. */
-  private String otherEnd(FaultRecord fault) {
+  /** Returns the nodes at the other end of a fault's links; empty if that is any node. */
+  private List<String> peers(FaultRecord fault) {
     if (fault.fault().target().isEmpty() || hitCall(fault)) {
-      return "";
+      return List.of();
     }
     FaultScope scope = FaultScope.of(fault.fault().spec(), roles);
     List<String> others = new ArrayList<>(scope.others());
@@ -243,13 +248,28 @@ final class FaultReporter implements FaultLog {
       others.addAll(scope.nodes());
       others.removeAll(fault.targets());
     }
-    return others.isEmpty() ? "" : FaultDescription.OTHER_END + String.join(", ", others);
+    return others;
   }
 
-  private String detail(FaultRecord fault) {
-    String degree = hitCall(fault) ? fault.detail() : fault.fault().degree();
-    return (fault.fault().variant().word() + " " + String.join(", ", fault.targets())).strip()
-        + otherEnd(fault)
-        + (degree.isEmpty() ? "" : ": " + degree);
+  private FaultAttributes attributes(FaultRecord record) {
+    Fault fault = record.fault();
+    Failpoint failpoint = fault.failpoint();
+    boolean awaitsCall = fault.kind().isCallFault() && !hitCall(record);
+    return new FaultAttributes(
+        fault.variant().word(),
+        peers(record),
+        hitCall(record) ? record.detail() : fault.degree(),
+        fault.restartsTargets(),
+        fault.killsTargets() && !awaitsCall,
+        fault.kind() instanceof CustomFault,
+        failpoint == null ? "" : failpoint.timing().word(),
+        failpoint == null ? "" : failpoint.site().toString());
+  }
+
+  /** Summarizes a fault for users. Replays of stored runs compare this text. */
+  private static String detail(FaultAttributes fault, List<String> targets) {
+    return (fault.variant() + " " + String.join(", ", targets)).strip()
+        + (fault.peers().isEmpty() ? "" : "; other end " + String.join(", ", fault.peers()))
+        + (fault.description().isEmpty() ? "" : ": " + fault.description());
   }
 }

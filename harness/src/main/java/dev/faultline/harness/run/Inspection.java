@@ -1,5 +1,6 @@
 package dev.faultline.harness.run;
 
+import dev.faultline.checkers.faults.LegacyFaultEvents;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.History;
 import dev.faultline.harness.EnvironmentException;
@@ -92,7 +93,7 @@ public record Inspection(List<Node> nodes, Optional<Duration> divergence) {
     for (int i = 0; i < Math.max(stored.size(), replayed.size()); i++) {
       Event expected = i < stored.size() ? stored.event(i) : null;
       Event actual = i < replayed.size() ? replayed.get(i) : null;
-      if (!Objects.equals(expected, actual)) {
+      if (expected == null || actual == null || !LegacyFaultEvents.isRepeatedBy(expected, actual)) {
         return Stream.of(expected, actual)
             .filter(Objects::nonNull)
             .map(event -> Duration.ofNanos(event.timeNanos()))

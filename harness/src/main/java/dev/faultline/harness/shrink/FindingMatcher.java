@@ -5,7 +5,6 @@ import dev.faultline.checkers.faults.FaultWindow;
 import dev.faultline.checkers.faults.FaultWindows;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.logs.CrashMessage;
-import dev.faultline.results.FaultDescription;
 import dev.faultline.results.FindingKind;
 import dev.faultline.results.PowerFailure;
 import java.util.ArrayList;
@@ -94,7 +93,7 @@ public final class FindingMatcher {
     FaultWindows faults = FaultWindows.of(history);
     Stream<List<String>> planned =
         faultsBefore(violation)
-            .filter(FindingMatcher::restartsNodes)
+            .filter(FaultWindow::keepsTargetsDown)
             .filter(fault -> !fault.isStopped() || fault.stopNanos() >= fromNanos)
             .map(FaultWindow::targets);
     Stream<List<String>> background =
@@ -103,10 +102,6 @@ public final class FindingMatcher {
             .map(PowerFailure::nodes);
     return Stream.concat(planned, background)
         .anyMatch(targets -> nodes.isEmpty() || !Collections.disjoint(targets, nodes));
-  }
-
-  private static boolean restartsNodes(FaultWindow fault) {
-    return FaultDescription.restarts(fault) || FaultDescription.shape(fault).equals("lost-writes");
   }
 
   /** Returns the planned faults that were injected before {@code violation} was complete. */

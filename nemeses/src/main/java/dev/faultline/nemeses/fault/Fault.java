@@ -114,6 +114,20 @@ public record Fault(
         failpoint);
   }
 
+  /** Returns whether the targets are down from when the fault takes effect until it ends. */
+  public boolean killsTargets() {
+    return failpoint != null
+        ? failpoint.needsRestart() && failpoint.action() != Failpoint.Action.ERROR
+        : kind == StandardFault.CALL_CRASH
+            || disk().forgetful()
+            || symptom().equals(new Symptom.Condition(NodeCondition.DOWN));
+  }
+
+  /** Returns whether the targets are restarted when the fault ends. */
+  public boolean restartsTargets() {
+    return failpoint != null ? failpoint.needsRestart() : killsTargets();
+  }
+
   public boolean needsLeader() {
     return variant.needsLeader();
   }

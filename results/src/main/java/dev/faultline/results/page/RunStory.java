@@ -82,7 +82,7 @@ record RunStory(
       return new Fault(
           fault.id(),
           fault.fault(),
-          FaultDescription.shape(fault),
+          fault.attributes().variant(),
           FaultDescription.what(fault),
           FaultDescription.end(fault),
           fault.targets(),

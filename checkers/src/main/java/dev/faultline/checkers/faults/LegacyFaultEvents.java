@@ -1,0 +1,83 @@
+package dev.faultline.checkers.faults;
+
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.json.Json;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Supports fault events without {@link FaultAttributes}: those of earlier releases and of other
+ * tools. No other class parses an event's {@code detail}. New kinds of fault do not belong here.
+ */
+public final class LegacyFaultEvents {
+
+  /** The format of earlier releases: {@code VARIANT TARGETS[; other end PEERS][: DESCRIPTION]}. */
+  private static final Pattern DETAIL =
+      Pattern.compile(
+          "(?<head>.*?)(?:; other end (?<peers>.*?))?(?:: (?<description>.*))?", Pattern.DOTALL);
+
+  private static final List<String> BUILT_IN =
+      List.of(
+          "partition kill pause slow lossy reset bandwidth slice disconnect clock member disk upgrade corrupt failpoint lost-reply failed-call slow-call call-crash"
+              .split(" "));
+
+  private LegacyFaultEvents() {}
+
+  /** Infers the attributes of a fault from the members that every fault event has. */
+  static FaultAttributes infer(
+      String kind, String detail, List<String> targets, FaultWindow.Effect effect) {
+    Matcher parts = DETAIL.matcher(detail);
+    var unused = parts.matches(); // It matches any text.
+    String variant = parts.group("head").split(" ", 2)[0];
+    boolean listsOnlyTargets =
+        parts.group("head").equals((variant + " " + String.join(", ", targets)).strip());
+    String description =
+        Objects.requireNonNullElse(parts.group("description"), listsOnlyTargets ? "" : detail);
+    // The variant distinguishes a built-in fault from a custom one of the same name.
+    boolean down =
+        switch (kind) {
+          case "kill" -> true;
+          case "call-crash" -> effect == FaultWindow.Effect.EFFECTIVE && !description.isEmpty();
+          case "upgrade" -> List.of("forward", "rollback").contains(variant);
+          case "corrupt" -> List.of("bit-flip", "truncate", "restore").contains(variant);
+          case "failpoint" -> List.of("crash", "power-loss").contains(variant);
+          case "disk" -> detail.contains("lost-writes");
+          default -> false;
+        };
+    boolean isFailpoint = kind.equals("failpoint");
+    boolean restarts =
+        down
+            || List.of("upgrade", "corrupt", "call-crash").contains(kind)
+            || (isFailpoint && !variant.equals("stall"));
+    List<String> call = isFailpoint ? List.of(description.split(" ", -1)) : List.of("");
+    return new FaultAttributes(
+        variant,
+        parts.group("peers") == null ? List.of() : List.of(parts.group("peers").split(", ")),
+        description,
+        restarts,
+        down,
+        !BUILT_IN.contains(kind),
+        call.getFirst(),
+        call.getLast());
+  }
+
+  /** Returns whether a replay has repeated a stored event, which may lack the attributes. */
+  public static boolean isRepeatedBy(Event stored, Event replayed) {
+    if (!replayed.isNemesis()
+        || !(replayed.value() instanceof Json.Obj value)
+        || FaultAttributes.read(stored.value()).isPresent()) {
+      return stored.equals(replayed);
+    }
+    Map<String, Json> members = new LinkedHashMap<>(value.members());
+    FaultAttributes.read(value)
+        .ifPresent(added -> members.keySet().removeAll(added.members().keySet()));
+    return stored.isNemesis()
+        && stored.timeNanos() == replayed.timeNanos()
+        && stored.f().equals(replayed.f())
+        && stored.value().equals(new Json.Obj(members));
+  }
+}
