@@ -28,6 +28,11 @@ public record SitePattern(SiteCall call, String target, List<String> functions, 
     functions = List.copyOf(functions);
   }
 
+  /** Returns the pattern that selects every site of {@code call}. */
+  public static SitePattern any(SiteCall call) {
+    return new SitePattern(call, ANY, List.of(), "");
+  }
+
   /**
    * Parses a pattern.
    *

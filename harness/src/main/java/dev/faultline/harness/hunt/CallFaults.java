@@ -3,11 +3,15 @@ package dev.faultline.harness.hunt;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultScope;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.workloads.rules.RulesWorkload;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * Gives many runs of an application faults that hit single calls between its roles. Application
@@ -18,18 +22,19 @@ import java.util.random.RandomGenerator;
  * @param kinds the kinds of call fault that the system should tolerate; empty if no role uses
  *     another
  */
-record CallFaults(List<String> kinds) implements Strategy {
+record CallFaults(List<FaultSpec> kinds) implements Strategy {
 
-  static final List<String> KINDS = List.of("lost-reply", "failed-call", "slow-call", "call-crash");
+  static final List<FaultSpec> KINDS =
+      Stream.of(StandardFault.values()).filter(FaultKind::isCallFault).map(FaultKind::any).toList();
 
   /** One in this many runs with call faults has only one kind, so that no other disturbs it. */
   private static final int ONE_KIND_ONE_IN = 4;
 
-  static CallFaults of(Roles roles, Predicate<String> allowed) {
+  static CallFaults of(Roles roles, Predicate<FaultKind> allowed) {
     return new CallFaults(
         FaultScope.connections(roles).isEmpty()
             ? List.of()
-            : KINDS.stream().filter(allowed).toList());
+            : KINDS.stream().filter(fault -> allowed.test(fault.kind())).toList());
   }
 
   @Override
@@ -47,11 +52,8 @@ record CallFaults(List<String> kinds) implements Strategy {
       run.set(LoadSettings.DURATION, "15s");
     }
     if (hitsCalls) {
-      run.set(
-          FaultSettings.FAULTS,
-          random.nextInt(ONE_KIND_ONE_IN) == 0
-              ? RunDraft.one(kinds, random)
-              : String.join(",", kinds));
+      run.setFaults(
+          random.nextInt(ONE_KIND_ONE_IN) == 0 ? List.of(RunDraft.one(kinds, random)) : kinds);
       run.set(FaultSettings.EVERY, "500ms");
       run.choose(FaultSettings.FOR, random, "500ms", "1s");
     }

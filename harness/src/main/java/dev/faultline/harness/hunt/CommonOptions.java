@@ -1,5 +1,11 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.harness.hunt.RunDraft.specs;
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+import static dev.faultline.nemeses.fault.StandardFault.SLOW;
+
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
@@ -64,7 +70,7 @@ final class CommonOptions implements Strategy {
     run.choose(LoadSettings.RATE, random, "50", "200", "400", "1000");
     run.choose(LoadSettings.DURATION, random, "10s", "20s", "30s");
     run.choose(ClusterSettings.ELECTION, random, "200ms", "500ms", "1s", "2s");
-    run.set(FaultSettings.FAULTS, String.join(",", subset(SearchSpace.FAULTS, random)));
+    run.setFaults(subset(SearchSpace.FAULTS, random));
     run.choose(FaultSettings.EVERY, random, "1s", "2s", "4s", "8s");
     run.choose(FaultSettings.FOR, random, "100ms", "500ms", "1s", "3s");
     run.choose(READERS, random, "0", "50", "50", "90");
@@ -99,7 +105,7 @@ final class CommonOptions implements Strategy {
     run.set(LoadSettings.DURATION, "5m");
     run.set(LoadSettings.RATE, "100");
     run.set(ClusterSettings.ELECTION, "2s");
-    run.set(FaultSettings.FAULTS, "partition,pause,slow");
+    run.setFaults(specs(PARTITION, PAUSE, SLOW));
     run.set(FaultSettings.EVERY, "30s");
     run.set(FaultSettings.FOR, "3s");
     run.set(SimulatorFaultOptions.WITHOUT, "flicker,outage,decay");
@@ -118,7 +124,7 @@ final class CommonOptions implements Strategy {
     run.choose(OPS_PER_KEY, random, "10", "20", "150");
     run.choose(FaultSettings.EVERY, random, "1s", "2s", "4s");
     run.choose(FaultSettings.FOR, random, "1s", "2s");
-    run.choose(FaultSettings.FAULTS, random, "kill", "kill", "kill,pause", "kill,partition");
+    run.chooseFaults(random, specs(KILL), specs(KILL), specs(KILL, PAUSE), specs(KILL, PARTITION));
     // Often off, because a wrong progress notification to a watcher would mask other bugs.
     run.choose(PROGRESS_REQUESTS, run.random("leases"), "yes", "no", "no");
   }
@@ -126,9 +132,9 @@ final class CommonOptions implements Strategy {
   /**
    * Returns a non-empty random subset, in which each element is included with probability one half.
    */
-  private static List<String> subset(List<String> all, RandomGenerator random) {
-    List<String> chosen = new ArrayList<>();
-    for (String candidate : all) {
+  private static <T> List<T> subset(List<T> all, RandomGenerator random) {
+    List<T> chosen = new ArrayList<>();
+    for (T candidate : all) {
       if (random.nextBoolean()) {
         chosen.add(candidate);
       }

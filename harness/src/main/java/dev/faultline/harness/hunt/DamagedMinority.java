@@ -1,6 +1,7 @@
 package dev.faultline.harness.hunt;
 
-import dev.faultline.harness.scenario.FaultSettings;
+import static dev.faultline.nemeses.fault.StandardFault.CORRUPT;
+
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.nemeses.plan.UpgradePlan.Rollback;
@@ -21,10 +22,10 @@ final class DamagedMinority implements Strategy {
   public void apply(RunDraft run) {
     SearchSpace space = run.space();
     if (run.choosesFaults()
-        && space.faults().containsKey(SearchSpace.CORRUPT)
+        && space.faults().containsKey(CORRUPT)
         && (space.faults().size() == 1 || run.random("corruption").nextInt(ONE_IN) == 0)
         && run.requireNodes(MIN_NODES)) {
-      run.addFault(Objects.requireNonNull(space.faults().get(SearchSpace.CORRUPT)));
+      Objects.requireNonNull(space.faults().get(CORRUPT)).forEach(run::addFault);
     }
   }
 
@@ -33,7 +34,7 @@ final class DamagedMinority implements Strategy {
    */
   static void fitNodes(RunDraft run) {
     GivenOptions given = run.space().given();
-    if (given.text(FaultSettings.FAULTS).orElse("").contains(SearchSpace.CORRUPT)
+    if ((!run.choosesFaults() && run.faults().stream().anyMatch(fault -> fault.kind() == CORRUPT))
         || given.text(UpgradeSettings.ROLLBACK).orElse("").equals(Rollback.MIXED.word())) {
       run.requireNodes(MIN_NODES);
     }

@@ -1,5 +1,9 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.harness.hunt.RunDraft.specs;
+import static dev.faultline.nemeses.fault.StandardFault.DISK;
+import static dev.faultline.nemeses.fault.StandardFault.MEMBER;
+
 import com.google.common.collect.Maps;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.run.RunSetup;
@@ -7,12 +11,15 @@ import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.workloads.Workload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What a hunt must not choose, usually because it triggers a known bug. A name is that of a
@@ -35,7 +42,8 @@ record Exclusions(List<String> names) implements Strategy {
     }
     names.forEach(name -> validate(name, space));
     Map<String, Set<String>> workloads = Maps.filterKeys(space.workloads(), this::permits);
-    Map<String, String> faults = Maps.filterKeys(space.faults(), this::permits);
+    Map<FaultKind, List<FaultSpec>> faults =
+        Maps.filterKeys(space.faults(), kind -> permits(kind.word()));
     if (workloads.isEmpty()) {
       throw new UserError(OPTION, "no workload is left for the hunt; exclude fewer");
     }
@@ -46,14 +54,18 @@ record Exclusions(List<String> names) implements Strategy {
         space.given(),
         faults,
         space.lacksFaults(),
-        space.diskFaults().stream().filter(fault -> permits(fault) && permits("disk")).toList(),
+        space.diskFaults().stream().filter(this::permitsFault).toList(),
         space.tunings(),
         space.arguments(),
         space.variants(),
-        space.maintenance().stream().filter(this::permits).toList(),
+        space.maintenance().stream().filter(this::permitsFault).toList(),
         space.isLinuxProgram(),
-        space.changesMembers() && permits(SearchSpace.MEMBER),
+        space.changesMembers() && permits(MEMBER.word()),
         workloads);
+  }
+
+  private boolean permitsFault(FaultSpec fault) {
+    return permits(fault.toString()) && permits(fault.kind().word());
   }
 
   private boolean permits(String name) {
@@ -69,10 +81,10 @@ record Exclusions(List<String> names) implements Strategy {
       RunSetup.askWorkload(scenario, Workload::functions)
           .forEach(operation -> known.add(workload + ":" + operation));
     } else {
-      known.addAll(space.faults().keySet());
-      known.addAll(space.diskFaults());
-      known.addAll(space.maintenance());
-      known.addAll(List.of("disk", SearchSpace.MEMBER));
+      space.faults().keySet().forEach(kind -> known.add(kind.word()));
+      Stream.of(space.diskFaults(), space.maintenance(), specs(DISK, MEMBER))
+          .flatMap(List::stream)
+          .forEach(fault -> known.add(fault.toString()));
     }
     if (!known.contains(name)) {
       throw new UserError(

@@ -283,7 +283,6 @@ public final class Hunt {
           public void take(HuntedRun run) throws IOException {
             leads.add(run);
             sites.add(run);
-            generator.learn(run);
             report(run);
           }
         });

@@ -1,12 +1,26 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.system.Variants.SnapshotRule;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.Failpoint.Timing;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.SiteCall;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.PartitionShape;
+import dev.faultline.nemeses.fault.Variant.Target;
 import dev.faultline.nemeses.plan.EndCondition;
+import dev.faultline.nemeses.plan.FailpointText;
+import java.time.Duration;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -42,13 +56,12 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
     if (random.nextInt(4) > 0) { // Otherwise any workload, so that snapshots also hold leases.
       run.chooseWorkload(random, List.of("watch"));
     }
-    run.choose(
-        FaultSettings.FAULTS,
+    run.chooseFaults(
         random,
-        "partition:isolate-one",
-        "partition:isolate-one",
-        "pause:one",
-        "kill:one");
+        List.of(new FaultSpec(PARTITION, PartitionShape.ISOLATE_ONE)),
+        List.of(new FaultSpec(PARTITION, PartitionShape.ISOLATE_ONE)),
+        List.of(new FaultSpec(PAUSE, Target.ONE)),
+        List.of(new FaultSpec(KILL, Target.ONE)));
     int rate = run.space().isLinuxProgram() ? WRITE_RATE : JAVA_WRITE_RATE;
     int seconds = 1 + Math.ceilDiv(rule.writes(), rate);
     run.set(FaultSettings.FOR, seconds + "s");
@@ -69,8 +82,8 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
   }
 
   private boolean mayStallRenames(SearchSpace space) {
-    return space.allows("partition")
-        && space.allows("pause")
+    return space.allows(PARTITION)
+        && space.allows(PAUSE)
         && space.given().text(FaultSettings.FAILPOINT).isEmpty()
         && roles.named().isEmpty();
   }
@@ -81,13 +94,19 @@ record LaggingNode(SnapshotRule rule, Roles roles) implements Strategy {
    * its log for a while after it has sent a snapshot, so the partitions are far apart.
    */
   private static void lagTwice(RunDraft run, RandomGenerator random) {
-    run.set(FaultSettings.FAULTS, "partition:n2");
+    run.setFaults(List.of(PARTITION.on("n2")));
     run.set(FaultSettings.EVERY, "45s");
     run.set(LoadSettings.DURATION, "70s");
     run.set(LoadSettings.RATE, "10");
-    run.set(
-        FaultSettings.FAILPOINT,
-        "stall before rename call " + random.nextInt(1, 3) + " on n2 for 70s optional");
+    Failpoint stall =
+        new Failpoint(
+            Action.STALL,
+            Timing.BEFORE,
+            SitePattern.any(SiteCall.RENAME),
+            random.nextInt(1, 3),
+            /* isOptional= */ true);
+    run.setFailpoints(
+        List.of(new FailpointText(stall, "n2", Duration.ZERO, Duration.ofSeconds(70))));
     run.pin(FaultSettings.FINAL_RESTART, "no"); // The stalled thread must get to continue.
   }
 }

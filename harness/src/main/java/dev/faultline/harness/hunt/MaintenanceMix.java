@@ -1,6 +1,9 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+
 import dev.faultline.harness.scenario.FaultSettings;
+import dev.faultline.nemeses.fault.FaultSpec;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
@@ -8,7 +11,7 @@ import java.util.random.RandomGenerator;
  * Adds one or two of a system's maintenance operations to some runs. They are most likely in runs
  * with crashes or snapshots, since the plan then makes those coincide with them.
  */
-record MaintenanceMix(List<String> operations) implements Strategy {
+record MaintenanceMix(List<FaultSpec> operations) implements Strategy {
 
   private static final double WITH_CRASHES = 0.6;
   private static final double OTHERWISE = 0.2;
@@ -16,10 +19,10 @@ record MaintenanceMix(List<String> operations) implements Strategy {
   @Override
   public void apply(RunDraft run) {
     RandomGenerator random = run.random("maintenance");
-    List<String> faults = List.of(run.get(FaultSettings.FAULTS).orElse("").split(",", -1));
+    List<FaultSpec> faults = run.faults();
     boolean mayCoincide =
         run.hasOneNode()
-            || faults.contains("kill")
+            || faults.contains(KILL.any())
             || faults.contains(SearchSpace.POWER_CUT)
             || run.get(FaultSettings.UNTIL).isPresent();
     if (random.nextDouble() < (mayCoincide ? WITH_CRASHES : OTHERWISE)) {

@@ -1,16 +1,23 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+import static dev.faultline.nemeses.fault.StandardFault.RESET;
+import static dev.faultline.nemeses.fault.StandardFault.SLOW;
+
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.Role;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultScope;
+import dev.faultline.nemeses.fault.FaultSpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +27,7 @@ import java.util.stream.Stream;
  *
  * @param faults the faults with targets that the system supports and should tolerate
  */
-record RoleTargets(List<String> faults) implements Strategy {
+record RoleTargets(List<FaultSpec> faults) implements Strategy {
 
   /** One in this many runs keeps the faults that earlier strategies chose. */
   private static final int UNTARGETED_ONE_IN = 4;
@@ -34,20 +41,19 @@ record RoleTargets(List<String> faults) implements Strategy {
   }
 
   /** Lists the faults for {@code roles} whose kinds are {@code allowed}. */
-  static RoleTargets of(Roles roles, Predicate<String> allowed) {
-    List<String> faults = new ArrayList<>();
+  static RoleTargets of(Roles roles, Predicate<FaultKind> allowed) {
+    List<FaultSpec> faults = new ArrayList<>();
     for (Role role : roles.supporting().isEmpty() ? List.<Role>of() : roles.all()) {
-      faults.addAll(List.of("kill:" + role.name(), "pause:" + role.name()));
+      faults.addAll(List.of(KILL.on(role.name()), PAUSE.on(role.name())));
       if (role.hasPeers()) {
-        faults.add("partition:" + role.name());
+        faults.add(PARTITION.on(role.name()));
       }
     }
     for (String link : FaultScope.connections(roles)) {
       // A reset is listed twice: it leaves the outcome of a request unknown, and is over at once.
-      Stream.of("reset", "reset", "partition", "slow")
-          .forEach(kind -> faults.add(kind + ":" + link));
+      Stream.of(RESET, RESET, PARTITION, SLOW).forEach(kind -> faults.add(kind.on(link)));
     }
-    faults.removeIf(fault -> !allowed.test(fault.substring(0, fault.indexOf(':'))));
+    faults.removeIf(fault -> !allowed.test(fault.kind()));
     return new RoleTargets(faults);
   }
 
@@ -57,11 +63,8 @@ record RoleTargets(List<String> faults) implements Strategy {
     if (faults.isEmpty() || random.nextInt(UNTARGETED_ONE_IN) == 0) {
       return;
     }
-    run.set(
-        FaultSettings.FAULTS,
-        Stream.of(RunDraft.one(faults, random), RunDraft.one(faults, random))
-            .distinct()
-            .collect(Collectors.joining(",")));
+    run.setFaults(
+        Stream.of(RunDraft.one(faults, random), RunDraft.one(faults, random)).distinct().toList());
     run.choose(FaultSettings.EVERY, random, "2s", "4s");
     run.choose(FaultSettings.FOR, random, "500ms", "1s", "3s");
   }

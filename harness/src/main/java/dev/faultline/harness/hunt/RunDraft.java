@@ -5,6 +5,9 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.Workloads;
+import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.plan.FailpointText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -16,6 +19,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The options of one run while {@linkplain Strategy strategies} choose them. A strategy may set any
@@ -27,9 +31,10 @@ final class RunDraft {
   private final Seed seed;
   private final SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>();
   private final Set<ScenarioKey<?>> pinned = new HashSet<>();
-  private final List<String> addedFaults = new ArrayList<>();
+  private final List<FaultSpec> addedFaults = new ArrayList<>();
   private final Map<String, String> arguments = new LinkedHashMap<>();
   private final Map<String, RandomGenerator> streams = new HashMap<>();
+  private List<FaultSpec> faults = List.of();
 
   /** The number of heartbeats per election timeout. */
   int heartbeats;
@@ -46,6 +51,7 @@ final class RunDraft {
   RunDraft(SearchSpace space, Seed seed) {
     this.space = space;
     this.seed = seed;
+    space.given().text(FaultSettings.FAULTS).ifPresent(text -> pin(FaultSettings.FAULTS, text));
   }
 
   SearchSpace space() {
@@ -81,8 +87,35 @@ final class RunDraft {
 
   /** Sets an option to a value that later strategies cannot change. */
   void pin(ScenarioKey<?> key, String value) {
-    set(key, value);
+    if (key.equals(FaultSettings.FAULTS)) {
+      setFaults(FaultSettings.parseFaults(value));
+    } else {
+      set(key, value);
+    }
     pinned.add(key);
+  }
+
+  /** Sets the faults, unless the user or a variant of the system has chosen them. */
+  void setFaults(List<FaultSpec> chosen) {
+    if (!pinned.contains(FaultSettings.FAULTS)) {
+      faults = chosen;
+      options.put(FaultSettings.FAULTS, FaultSettings.formatFaults(chosen));
+    }
+  }
+
+  /** Sets the faults to one of {@code choices}. Repeating a choice makes it more likely. */
+  @SafeVarargs
+  final void chooseFaults(RandomGenerator random, List<FaultSpec>... choices) {
+    setFaults(choices[random.nextInt(choices.length)]);
+  }
+
+  void setFailpoints(List<FailpointText> failpoints) {
+    set(FaultSettings.FAILPOINT, FaultSettings.formatFailpoints(failpoints));
+  }
+
+  /** Returns the faults chosen so far, without the {@linkplain #addFault added} ones. */
+  List<FaultSpec> faults() {
+    return faults;
   }
 
   /**
@@ -107,10 +140,10 @@ final class RunDraft {
   }
 
   /**
-   * Adds a fault, unless the user has chosen the faults. Unlike the value of {@code --faults}, it
-   * is not checked against the faults that the system allows: see {@link SearchSpace#supports}.
+   * Adds a fault, unless the user has chosen the faults. Unlike those of {@link #setFaults}, it is
+   * not checked against the faults that the system allows.
    */
-  void addFault(String fault) {
+  void addFault(FaultSpec fault) {
     addedFaults.add(fault);
   }
 
@@ -142,11 +175,16 @@ final class RunDraft {
     return List.copyOf(arguments.values());
   }
 
-  List<String> addedFaults() {
+  List<FaultSpec> addedFaults() {
     return Collections.unmodifiableList(addedFaults);
   }
 
   static <T> T one(List<T> values, RandomGenerator random) {
     return values.get(random.nextInt(values.size()));
+  }
+
+  /** Returns requests for any variant of each of {@code kinds}. */
+  static List<FaultSpec> specs(FaultKind... kinds) {
+    return Stream.of(kinds).map(FaultKind::any).toList();
   }
 }

@@ -1,5 +1,11 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.harness.hunt.RunDraft.specs;
+import static dev.faultline.nemeses.fault.StandardFault.CORRUPT;
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.MEMBER;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -12,6 +18,7 @@ import dev.faultline.harness.scenario.Workloads;
 import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.nemeses.Roles;
+import dev.faultline.nemeses.fault.FaultSpec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +41,7 @@ import java.util.stream.Stream;
  */
 public final class ScenarioGenerator {
 
-  private static final String FAULTS_OF_ONE_NODE = "kill,pause";
+  private static final List<FaultSpec> FAULTS_OF_ONE_NODE = specs(KILL, PAUSE);
 
   /** One in this many runs also changes the membership, if the system supports that. */
   private static final int MEMBER_CHANGES_ONE_IN = 6;
@@ -86,7 +93,7 @@ public final class ScenarioGenerator {
     if (space.changesMembers()) {
       all.add(ScenarioGenerator::changeMembers);
     }
-    if (space.isLinuxProgram() && space.allows("kill")) {
+    if (space.isLinuxProgram() && space.allows(KILL)) {
       all.add(ScenarioGenerator::restartAtEnd);
     }
     return all;
@@ -144,11 +151,6 @@ public final class ScenarioGenerator {
     return space;
   }
 
-  /** Passes a finished run to the strategies; see {@link Strategy#learn}. */
-  void learn(HuntedRun run) {
-    strategies.forEach(strategy -> strategy.learn(run));
-  }
-
   /** Returns the generated options for the run with {@code seed}, in display order. */
   public SequencedMap<ScenarioKey<?>, String> draw(Seed seed) {
     RunDraft run = new RunDraft(space, seed);
@@ -171,7 +173,8 @@ public final class ScenarioGenerator {
     fitTimes(scenario.cluster().options(), run.heartbeats, drawn);
     fitKeys(scenario.load().concurrency(), run.keys, drawn);
     drawn.computeIfPresent(
-        FaultSettings.FAULTS, (unused, faults) -> fitFaults(faults, scenario, run));
+        FaultSettings.FAULTS,
+        (unused, unused2) -> FaultSettings.formatFaults(fitFaults(scenario, run)));
     if (space.lacksFaults()) {
       keepOnlyMaintenance(run, drawn);
     }
@@ -202,10 +205,10 @@ public final class ScenarioGenerator {
    * would enable the simulator's background faults, so those are disabled explicitly.
    */
   private void keepOnlyMaintenance(RunDraft run, Map<ScenarioKey<?>, String> drawn) {
-    List<String> operations =
+    List<FaultSpec> operations =
         run.addedFaults().stream().filter(space.maintenance()::contains).toList();
     if (!operations.isEmpty()) {
-      drawn.put(FaultSettings.FAULTS, String.join(",", operations));
+      drawn.put(FaultSettings.FAULTS, FaultSettings.formatFaults(operations));
       drawn.put(
           SimulatorFaultOptions.WITHOUT,
           Stream.of(SimulatorFault.values())
@@ -219,8 +222,8 @@ public final class ScenarioGenerator {
     if (run.random("members").nextInt(MEMBER_CHANGES_ONE_IN) == 0
         && !run.hasOneNode()
         && run.get(FaultSettings.UNTIL).isEmpty()
-        && run.addedFaults().stream().noneMatch(fault -> fault.startsWith(SearchSpace.CORRUPT))) {
-      run.addFault(SearchSpace.MEMBER);
+        && run.addedFaults().stream().noneMatch(fault -> fault.kind() == CORRUPT)) {
+      run.addFault(MEMBER.any());
     }
   }
 
@@ -256,14 +259,15 @@ public final class ScenarioGenerator {
         .collect(Collectors.joining(","));
   }
 
-  private String fitFaults(String drawn, Scenario scenario, RunDraft run) {
-    String faults = drawn;
+  private List<FaultSpec> fitFaults(Scenario scenario, RunDraft run) {
+    List<FaultSpec> faults = run.faults();
     if (scenario.cluster().nodes() == 1) {
-      faults = drawn.contains(SearchSpace.POWER_CUT) ? SearchSpace.POWER_CUT : FAULTS_OF_ONE_NODE;
+      faults =
+          faults.contains(SearchSpace.POWER_CUT)
+              ? List.of(SearchSpace.POWER_CUT)
+              : FAULTS_OF_ONE_NODE;
     }
-    return Stream.concat(Stream.of(space.allowedAmong(faults)), run.addedFaults().stream())
-        .filter(fault -> !fault.isEmpty())
-        .collect(Collectors.joining(","));
+    return Stream.concat(space.allowedAmong(faults).stream(), run.addedFaults().stream()).toList();
   }
 
   private void fitTimes(SystemOptions times, int heartbeats, Map<ScenarioKey<?>, String> drawn) {

@@ -1,5 +1,17 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.harness.hunt.RunDraft.specs;
+import static dev.faultline.nemeses.fault.StandardFault.CORRUPT;
+import static dev.faultline.nemeses.fault.StandardFault.DISCONNECT;
+import static dev.faultline.nemeses.fault.StandardFault.DISK;
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.LOSSY;
+import static dev.faultline.nemeses.fault.StandardFault.MEMBER;
+import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+import static dev.faultline.nemeses.fault.StandardFault.RESET;
+import static dev.faultline.nemeses.fault.StandardFault.SLOW;
+
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.Platform;
 import dev.faultline.harness.run.RunSetup;
@@ -15,57 +27,58 @@ import dev.faultline.harness.simulation.SimulatorFault;
 import dev.faultline.harness.system.FaultProvider;
 import dev.faultline.harness.system.Maintenance;
 import dev.faultline.harness.system.PeerRouting;
+import dev.faultline.nemeses.fault.CustomFault;
+import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.Variant.DiskShape;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * The workloads, faults and settings that a hunt of one system may choose from.
  *
  * @param given the options common to all runs, from the user or the system file
- * @param faults the faults that the system should tolerate: the option text for each kind
+ * @param faults the faults that the system should tolerate: those of each kind
  * @param lacksFaults whether the system file disables faults, and the user has chosen none either
  * @param diskFaults the disk faults that it should tolerate in addition
  * @param tunings the tuning arguments of an in-process server; empty for other systems
  * @param arguments the program arguments among the given options
  * @param variants the configurations that the system declares
- * @param maintenance the names of its maintenance operations that work in simulation
+ * @param maintenance its maintenance operations that work in simulation
  * @param isLinuxProgram whether the nodes run in the simulator for Linux programs
  * @param workloads the usable workloads: the option names of each, by workload name
  */
 record SearchSpace(
     GivenOptions given,
-    Map<String, String> faults,
+    Map<FaultKind, List<FaultSpec>> faults,
     boolean lacksFaults,
-    List<String> diskFaults,
+    List<FaultSpec> diskFaults,
     List<String> tunings,
     List<String> arguments,
     SystemVariants variants,
-    List<String> maintenance,
+    List<FaultSpec> maintenance,
     boolean isLinuxProgram,
     boolean changesMembers,
     Map<String, Set<String>> workloads) {
 
-  static final List<String> FAULTS =
-      List.of("partition", "kill", "pause", "slow", "lossy", "reset", "disconnect");
+  static final List<FaultSpec> FAULTS =
+      specs(PARTITION, KILL, PAUSE, SLOW, LOSSY, RESET, DISCONNECT);
 
-  static final String MEMBER = "member";
-  static final String CORRUPT = "corrupt";
-  static final String LEADER_DISK_STALL = "disk:stall-leader";
-  static final String POWER_CUT = "disk:lost-writes";
+  static final FaultSpec LEADER_DISK_STALL = new FaultSpec(DISK, DiskShape.STALL_LEADER);
+  static final FaultSpec POWER_CUT = new FaultSpec(DISK, DiskShape.LOST_WRITES);
 
   /**
    * Network faults, which are available in simulation even for a system whose processes connect
    * directly.
    */
-  private static final List<String> NETWORK_FAULTS =
-      List.of("partition", "slow", "lossy", "reset", "disconnect");
+  private static final List<FaultSpec> NETWORK_FAULTS =
+      specs(PARTITION, SLOW, LOSSY, RESET, DISCONNECT);
 
   /** The node count from which a system is assumed to support larger clusters too. */
   private static final int REPLICATED = 3;
@@ -74,7 +87,7 @@ record SearchSpace(
   static SearchSpace of(GivenOptions asked) {
     Scenario scenario = Scenario.resolve(asked);
     GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
-    Map<String, String> faults = faults(scenario, ofSystem);
+    Map<FaultKind, List<FaultSpec>> faults = faults(scenario, ofSystem);
     ofSystem =
         faults.isEmpty()
             ? ofSystem.with(FaultSettings.FAULTS, "none")
@@ -103,7 +116,8 @@ record SearchSpace(
         variants,
         maintenance(asked, scenario),
         isLinuxProgram,
-        isPossible(asked, FaultSettings.FAULTS, MEMBER),
+        // An upgrade relies on a fixed set of members.
+        scenario.upgrade().target().isEmpty() && supports(asked, MEMBER.any()),
         workloads(asked, scenario, given));
   }
 
@@ -111,22 +125,22 @@ record SearchSpace(
    * Returns the fault kinds that runs of the system may use: all, unless its system file lists
    * some. A store without persistence or replication would otherwise appear to be broken.
    */
-  private static Map<String, String> faults(Scenario scenario, GivenOptions ofSystem) {
-    Map<String, String> faults = new LinkedHashMap<>();
+  private static Map<FaultKind, List<FaultSpec>> faults(Scenario scenario, GivenOptions ofSystem) {
+    Map<FaultKind, List<FaultSpec>> faults = new LinkedHashMap<>();
     if (!ofSystem.options().containsKey(FaultSettings.FAULTS)) {
-      FAULTS.forEach(kind -> faults.put(kind, kind));
+      FAULTS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
       if (scenario.system().roles().isPresent()) {
-        CallFaults.KINDS.forEach(kind -> faults.put(kind, kind));
+        CallFaults.KINDS.forEach(fault -> faults.put(fault.kind(), List.of(fault)));
       }
       return faults;
     }
     for (FaultSpec fault : scenario.faults().kinds()) {
-      faults.merge(fault.kind().word(), fault.toString(), (one, other) -> one + "," + other);
+      faults.computeIfAbsent(fault.kind(), unused -> new ArrayList<>()).add(fault);
     }
     if (!faults.isEmpty()
         && scenario.system().roles().isEmpty()
         && RunSetup.ask(scenario, system -> system.peerRouting() == PeerRouting.DIRECT)) {
-      NETWORK_FAULTS.forEach(kind -> faults.putIfAbsent(kind, kind));
+      NETWORK_FAULTS.forEach(fault -> faults.putIfAbsent(fault.kind(), List.of(fault)));
     }
     return faults;
   }
@@ -135,18 +149,18 @@ record SearchSpace(
    * Allows power cuts for a system that tolerates crashes of any nodes, unless the user has turned
    * the simulator's own power failures off.
    */
-  private static List<String> diskFaults(
-      GivenOptions asked, Scenario scenario, Map<String, String> faults) {
+  private static List<FaultSpec> diskFaults(
+      GivenOptions asked, Scenario scenario, Map<FaultKind, List<FaultSpec>> faults) {
     boolean mayLosePower =
-        "kill".equals(faults.get("kill"))
+        specs(KILL).equals(faults.get(KILL))
             && !scenario.world().spared().contains(SimulatorFault.POWER_LOSS);
     return Stream.of(LEADER_DISK_STALL, POWER_CUT)
         .filter(fault -> mayLosePower || !fault.equals(POWER_CUT))
-        .filter(fault -> isPossible(asked, FaultSettings.FAULTS, fault))
+        .filter(fault -> supports(asked, fault))
         .toList();
   }
 
-  private static List<String> maintenance(GivenOptions asked, Scenario scenario) {
+  private static List<FaultSpec> maintenance(GivenOptions asked, Scenario scenario) {
     return RunSetup.ask(
             scenario,
             system ->
@@ -155,7 +169,8 @@ record SearchSpace(
                     .map(FaultProvider::name)
                     .toList())
         .stream()
-        .filter(name -> isPossible(asked, FaultSettings.FAULTS, name))
+        .map(name -> new CustomFault(name).any())
+        .filter(operation -> supports(asked, operation))
         .toList();
   }
 
@@ -174,15 +189,16 @@ record SearchSpace(
     return workloads;
   }
 
-  /**
-   * Returns whether runs are possible in which {@code key} has {@code value}. This prepares a run,
-   * so call it once per hunt.
-   */
-  boolean supports(ScenarioKey<?> key, String value) {
-    return isPossible(given, key, value);
+  /** Asks the capability table whether the simulated system supports {@code fault}. */
+  private static boolean supports(GivenOptions asked, FaultSpec fault) {
+    // A system may be configured or simulated differently if it gets this fault.
+    Scenario scenario =
+        Scenario.resolve(simulated(asked).with(FaultSettings.FAULTS, fault.toString()));
+    return RunSetup.hasSimulator(scenario, unused -> true)
+        && RunSetup.supportedFaults(scenario).includes(fault);
   }
 
-  /** Returns whether the clients can keep watches open. Like {@link #supports}, this is slow. */
+  /** Returns whether the clients can keep watches open. This prepares a run, so it is slow. */
   boolean hasWatchStreams() {
     return workloads.containsKey("watch")
         && isPossible(given.with(Workloads.WORKLOAD, "watch"), WatchOptions.STYLES, "long-lived");
@@ -213,29 +229,31 @@ record SearchSpace(
   }
 
   /** Returns whether the system should tolerate every variant of the fault {@code kind}. */
-  boolean allows(String kind) {
-    return kind.equals(faults.get(kind));
+  boolean allows(FaultKind kind) {
+    return specs(kind).equals(faults.get(kind));
   }
 
   /**
    * Returns the allowed faults among {@code drawn}, or all allowed faults if that leaves none. If
    * the system file lists variants of a kind, they replace the one that was drawn.
    */
-  String allowedAmong(String drawn) {
-    String left =
-        Stream.of(drawn.split(","))
-            .map(this::allowed)
-            .filter(fault -> !fault.isEmpty())
-            .distinct()
-            .collect(Collectors.joining(","));
-    Map<String, String> all = new LinkedHashMap<>(faults);
-    all.remove(CORRUPT); // See DamagedMinority.
-    return left.isEmpty() ? String.join(",", all.values()) : left;
+  List<FaultSpec> allowedAmong(List<FaultSpec> drawn) {
+    List<FaultSpec> left =
+        drawn.stream().map(this::allowed).flatMap(List::stream).distinct().toList();
+    if (!left.isEmpty()) {
+      return left;
+    }
+    // Only DamagedMinority adds corruption.
+    return faults.values().stream()
+        .flatMap(List::stream)
+        .filter(fault -> fault.kind() != CORRUPT)
+        .toList();
   }
 
-  private String allowed(String fault) {
-    String kind = fault.split(":", 2)[0];
-    return diskFaults.contains(fault) || allows(kind) ? fault : faults.getOrDefault(kind, "");
+  private List<FaultSpec> allowed(FaultSpec fault) {
+    return diskFaults.contains(fault) || allows(fault.kind())
+        ? List.of(fault)
+        : faults.getOrDefault(fault.kind(), List.of());
   }
 
   /** Returns this space without what {@code other} lacks, so that both get the same runs. */

@@ -1,5 +1,9 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+import static dev.faultline.nemeses.fault.StandardFault.RESET;
+
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.hunt.SiteCoverage.Site;
 import dev.faultline.harness.scenario.FaultSettings;
@@ -62,20 +66,20 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
         .anyMatch(key -> given.text(key).isPresent())) {
       return new SiteSearch(actions, sendActions);
     }
-    if (space.allows("pause")) {
+    if (space.allows(PAUSE)) {
       actions.add(Action.STALL);
     }
-    if (space.allows("kill")) {
+    if (space.allows(KILL)) {
       actions.add(Action.CRASH);
       if (!Scenario.resolve(given).world().spared().contains(SimulatorFault.POWER_LOSS)) {
         actions.add(Action.POWER_LOSS);
       }
     }
     sendActions.addAll(actions);
-    if (space.allows("kill")) {
+    if (space.allows(KILL)) {
       actions.add(Action.ERROR);
     }
-    if (space.allows("reset")) {
+    if (space.allows(RESET)) {
       sendActions.add(Action.ERROR);
     }
     return new SiteSearch(actions, sendActions);
@@ -98,17 +102,18 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     SequencedMap<ScenarioKey<?>, String> options =
         new LinkedHashMap<>(coverage.example(site).options());
     // A site may be reached only after a failpoint of the example, such as in the repair of a log.
-    List<String> failpoints = new ArrayList<>();
-    String earlier = options.remove(FaultSettings.FAILPOINT);
-    if (earlier != null && earlier.split(",").length <= FAILPOINTS_PER_RUN) {
-      failpoints.add(earlier);
+    List<FailpointText> earlier =
+        FaultSettings.parseFailpoints(options.getOrDefault(FaultSettings.FAILPOINT, ""));
+    List<FailpointText> failpoints = new ArrayList<>();
+    if (earlier.size() <= FAILPOINTS_PER_RUN) {
+      failpoints.addAll(earlier);
     }
     failpoints.add(failpoint(first, random));
     candidates.removeIf(other -> other.getValue().example() != site.example());
-    while (earlier == null && failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
+    while (earlier.isEmpty() && failpoints.size() < FAILPOINTS_PER_RUN && !candidates.isEmpty()) {
       failpoints.add(failpoint(take(candidates, SiteSearch::priority, random), random));
     }
-    options.put(FaultSettings.FAILPOINT, String.join(", ", failpoints));
+    options.putLast(FaultSettings.FAILPOINT, FaultSettings.formatFailpoints(failpoints));
     // The example's seed repeats its fault plan, which a site that is seldom reached may need.
     boolean keepsSeed = site.runs() == 1 || random.nextBoolean();
     options.putLast(
@@ -133,7 +138,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
   }
 
   /** Chooses a failpoint for a site, and prefers the kinds that have not hit it yet. */
-  private String failpoint(Map.Entry<String, Site> entry, RandomGenerator random) {
+  private FailpointText failpoint(Map.Entry<String, Site> entry, RandomGenerator random) {
     SitePattern name = SitePattern.parse(entry.getKey());
     Site site = entry.getValue();
     int call = 1 + random.nextInt(Math.clamp(site.exampleCalls(), 1, Integer.MAX_VALUE));
@@ -151,7 +156,7 @@ record SiteSearch(List<Action> actions, List<Action> sendActions) {
     }
     Failpoint chosen = take(kinds, kind -> weight(kind, site), random);
     Duration duration = RunDraft.one(chosen.action() == Action.STALL ? STALLS : DOWNTIMES, random);
-    return new FailpointText(chosen, "", Duration.ZERO, duration).toString();
+    return new FailpointText(chosen, "", Duration.ZERO, duration);
   }
 
   /** Only a power loss shows whether a file was synced before it was renamed. */

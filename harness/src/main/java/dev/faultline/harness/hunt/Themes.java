@@ -1,18 +1,34 @@
 package dev.faultline.harness.hunt;
 
+import static dev.faultline.harness.hunt.RunDraft.specs;
 import static dev.faultline.harness.hunt.SearchSpace.LEADER_DISK_STALL;
 import static dev.faultline.harness.hunt.SearchSpace.POWER_CUT;
+import static dev.faultline.nemeses.fault.StandardFault.KILL;
+import static dev.faultline.nemeses.fault.StandardFault.LOSSY;
+import static dev.faultline.nemeses.fault.StandardFault.PARTITION;
+import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
+import static dev.faultline.nemeses.fault.StandardFault.RESET;
+import static dev.faultline.nemeses.fault.StandardFault.SLOW;
 
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.nemeses.Failpoint;
+import dev.faultline.nemeses.Failpoint.Action;
+import dev.faultline.nemeses.Failpoint.Timing;
+import dev.faultline.nemeses.SiteCall;
+import dev.faultline.nemeses.SitePattern;
+import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.fault.Variant.Target;
+import dev.faultline.nemeses.plan.FailpointText;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -34,10 +50,10 @@ final class Themes implements Strategy {
       List.of(
           new Theme(4, run -> true, Themes::crashes),
           new Theme(3, run -> run.space().diskFaults().contains(POWER_CUT), Themes::powerCuts),
-          new Theme(2, run -> run.space().allows("kill"), Themes::idleCrashes),
-          new Theme(3, run -> isReplicated(run, "reset"), Themes::badLinks),
-          new Theme(2, run -> isReplicated(run, "pause"), Themes::staleLeaders),
-          new Theme(1, run -> isReplicated(run, "kill"), Themes::elections),
+          new Theme(2, run -> run.space().allows(KILL), Themes::idleCrashes),
+          new Theme(3, run -> isReplicated(run, RESET), Themes::badLinks),
+          new Theme(2, run -> isReplicated(run, PAUSE), Themes::staleLeaders),
+          new Theme(1, run -> isReplicated(run, KILL), Themes::elections),
           new Theme(1, Themes::hasLeases, Themes::leases));
 
   /**
@@ -84,13 +100,13 @@ final class Themes implements Strategy {
     RunDraft.one(weighted, random).configure().accept(run, random);
   }
 
-  private static boolean isReplicated(RunDraft run, String allowedFault) {
+  private static boolean isReplicated(RunDraft run, FaultKind allowedFault) {
     return !run.hasOneNode() && run.space().allows(allowedFault);
   }
 
   /** Nodes crash and stay down long enough to miss updates. */
   private static void crashes(RunDraft run, RandomGenerator random) {
-    run.choose(FaultSettings.FAULTS, random, "kill", "kill", "kill,pause", "kill,partition");
+    run.chooseFaults(random, specs(KILL), specs(KILL), specs(KILL, PAUSE), specs(KILL, PARTITION));
     run.choose(FaultSettings.EVERY, random, "1s", "2s");
     run.choose(FaultSettings.FOR, random, "500ms", "1s");
   }
@@ -106,7 +122,7 @@ final class Themes implements Strategy {
     }
     run.choose(LoadSettings.RATE, random, "20", "40");
     run.set(ClusterSettings.ELECTION, "200ms");
-    run.set(FaultSettings.FAULTS, "kill");
+    run.setFaults(specs(KILL));
     run.set(FaultSettings.EVERY, "700ms");
     run.set(FaultSettings.FOR, "100ms");
     run.heartbeats = 5;
@@ -114,35 +130,42 @@ final class Themes implements Strategy {
 
   /** Nodes lose the writes that they have not synced, which a killed process does not. */
   private static void powerCuts(RunDraft run, RandomGenerator random) {
-    run.choose(FaultSettings.FAULTS, random, POWER_CUT, POWER_CUT, POWER_CUT + ",partition");
+    run.chooseFaults(
+        random, List.of(POWER_CUT), List.of(POWER_CUT), List.of(POWER_CUT, PARTITION.any()));
     run.choose(FaultSettings.EVERY, random, "1s", "2s");
     run.choose(FaultSettings.FOR, random, "200ms", "500ms");
     run.set(CommonOptions.READERS, "0");
     run.set(LoadSettings.RATE, "300"); // A power cut matters only while a write is in progress.
     if (run.choosesFaults() && random.nextInt(4) > 0) {
       run.set(FaultSettings.EVERY, "3s"); // Leaves time to recover between the cuts.
-      run.set(FaultSettings.FAILPOINT, cutsDuringSyncs(random));
+      run.setFailpoints(cutsDuringSyncs(random));
     }
   }
 
   /** A power cut at a random time seldom meets a sync, because that takes a millisecond or so. */
-  private static String cutsDuringSyncs(RandomGenerator random) {
+  private static List<FailpointText> cutsDuringSyncs(RandomGenerator random) {
+    Failpoint powerLoss =
+        new Failpoint(
+            Action.POWER_LOSS,
+            Timing.DURING,
+            SitePattern.any(SiteCall.FSYNC),
+            1,
+            /* isOptional= */ true);
     return IntStream.range(0, 3)
-        .mapToObj(cut -> 2_000 * cut + random.nextInt(200, 1_200))
-        .map("power-loss during fsync from %dms for 200ms optional"::formatted)
-        .collect(Collectors.joining(", "));
+        .mapToObj(cut -> Duration.ofMillis(2_000L * cut + random.nextInt(200, 1_200)))
+        .map(from -> new FailpointText(powerLoss, "", from, Duration.ofMillis(200)))
+        .toList();
   }
 
   /** Messages are delayed, lost with their connection, and sent again. */
   private static void badLinks(RunDraft run, RandomGenerator random) {
-    run.choose(
-        FaultSettings.FAULTS,
+    run.chooseFaults(
         random,
-        "reset,slow",
-        "reset,partition",
-        "slow,partition",
-        "lossy,partition",
-        "partition");
+        specs(RESET, SLOW),
+        specs(RESET, PARTITION),
+        specs(SLOW, PARTITION),
+        specs(LOSSY, PARTITION),
+        specs(PARTITION));
     run.set(FaultSettings.EVERY, "2s");
     run.choose(FaultSettings.FOR, random, "1s", "2s");
   }
@@ -151,7 +174,7 @@ final class Themes implements Strategy {
   private static void staleLeaders(RunDraft run, RandomGenerator random) {
     run.chooseWorkload(random, List.of("register"));
     run.choose(CommonOptions.READERS, random, "50", "90");
-    run.choose(FaultSettings.FAULTS, random, "pause,slow", "pause,partition", "pause,lossy");
+    run.chooseFaults(random, specs(PAUSE, SLOW), specs(PAUSE, PARTITION), specs(PAUSE, LOSSY));
     run.set(FaultSettings.EVERY, "1s");
     run.choose(FaultSettings.FOR, random, "700ms", "1s");
     run.choose(LoadSettings.TIMEOUT, random, "1s", "10s");
@@ -160,7 +183,8 @@ final class Themes implements Strategy {
   /** Nodes restart so quickly that the election in which they voted is still in progress. */
   private static void elections(RunDraft run, RandomGenerator random) {
     run.set(ClusterSettings.ELECTION, "200ms");
-    run.choose(FaultSettings.FAULTS, random, "kill,slow:all", "kill,partition");
+    run.chooseFaults(
+        random, List.of(KILL.any(), new FaultSpec(SLOW, Target.ALL)), specs(KILL, PARTITION));
     run.set(FaultSettings.EVERY, "500ms");
     run.set(FaultSettings.FOR, "200ms");
     run.set(LoadSettings.DURATION, "4s");
@@ -183,12 +207,11 @@ final class Themes implements Strategy {
     run.set(LoadSettings.CONCURRENCY, "2n");
     run.set(LoadSettings.RATE, "100");
     run.set(LoadSettings.DURATION, "20s");
-    run.choose(
-        FaultSettings.FAULTS,
+    run.chooseFaults(
         random,
-        LEADER_DISK_STALL,
-        LEADER_DISK_STALL,
-        LEADER_DISK_STALL + ",pause");
+        List.of(LEADER_DISK_STALL),
+        List.of(LEADER_DISK_STALL),
+        List.of(LEADER_DISK_STALL, PAUSE.any()));
     run.set(FaultSettings.EVERY, "8s");
     run.set(FaultSettings.FOR, "5s");
   }

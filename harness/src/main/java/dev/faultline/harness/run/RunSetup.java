@@ -26,6 +26,7 @@ import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.workloads.Workload;
@@ -224,6 +225,14 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
   @Override
   public void close() {
     system.close();
+  }
+
+  /** Returns the faults that the cluster of {@code scenario} supports. */
+  public static SupportedFaults supportedFaults(Scenario scenario) {
+    try (LoadedSystem loaded = LoadedSystem.of(scenario)) {
+      BreakableCluster cluster = BreakableCluster.of(scenario, loaded.system(), loaded, false);
+      return cluster.supported(cluster.links());
+    }
   }
 
   /**

@@ -1,5 +1,7 @@
 package dev.faultline.harness.scenario;
 
+import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.system.FaultProvider;
@@ -22,7 +24,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.PatternSyntaxException;
-import java.util.stream.Collectors;
 
 /**
  * The fault settings of a run: either the fault kinds with their interval and duration, or an
@@ -87,6 +88,8 @@ public record FaultSettings(
         && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING;
   }
 
+  private static final Splitter COMMAS = Splitter.on(',').trimResults().omitEmptyStrings();
+
   static final String NONE = "none";
 
   /** The default faults for clusters that do not support network faults. */
@@ -99,9 +102,7 @@ public record FaultSettings(
               "partition,kill,pause",
               "Comma-separated faults to inject, or none. See 'list faults'. A fault may name a role, a node or a link, as in kill:db or slow:app-db.",
               (given, all) ->
-                  all.leavesBlank(FaultSettings.FAULTS)
-                          || given.text().equalsIgnoreCase(NONE)
-                          || isLeftAlone(all)
+                  all.leavesBlank(FaultSettings.FAULTS) || isLeftAlone(all)
                       ? List.of()
                       : specs(given, all),
               kinds -> kinds.isEmpty() ? NONE : kinds.toString())
@@ -166,14 +167,8 @@ public record FaultSettings(
               "SPEC",
               "",
               "Add a fault at a system call of a simulated program, such as 'crash after fsync:db:defrag call 2 on n1'. The action is crash, power-loss, error or stall. A run's sites.txt lists the call sites. Separate several with commas.",
-              (given, unused) -> given.elements().map(FailpointText::parse).toList(),
-              all ->
-                  all.isEmpty()
-                      ? ""
-                      : ScenarioKey.quoted(
-                          all.stream()
-                              .map(FailpointText::toString)
-                              .collect(Collectors.joining(", "))))
+              (given, unused) -> parseFailpoints(given.text()),
+              all -> all.isEmpty() ? "" : ScenarioKey.quoted(formatFailpoints(all)))
           .unusedWhere(FaultSettings::withPlan);
 
   static final List<ScenarioKey<?>> KEYS =
@@ -188,13 +183,35 @@ public record FaultSettings(
           CORRUPT_FILES,
           FAILPOINT);
 
+  /** Parses the value of {@code --faults}, without checking that the faults exist. */
+  public static List<FaultSpec> parseFaults(String text) {
+    return text.equalsIgnoreCase(NONE)
+        ? List.of()
+        : COMMAS.splitToStream(text).map(FaultSpec::parse).toList();
+  }
+
+  /** Formats the value of {@code --faults}. */
+  public static String formatFaults(List<FaultSpec> faults) {
+    return Joiner.on(",").join(faults);
+  }
+
+  /** Parses the value of {@code --failpoint}. */
+  public static List<FailpointText> parseFailpoints(String text) {
+    return COMMAS.splitToStream(text).map(FailpointText::parse).toList();
+  }
+
+  /** Formats the value of {@code --failpoint}. */
+  public static String formatFailpoints(List<FailpointText> failpoints) {
+    return Joiner.on(", ").join(failpoints);
+  }
+
   /**
    * Parses a list of faults. If no custom faults can exist, an unknown name is rejected here, where
    * its source position is known. Faults from system files and plugins can be checked only once
    * those are loaded.
    */
   private static List<FaultSpec> specs(GivenOptions.Given given, GivenOptions all) {
-    List<FaultSpec> specs = given.elements().map(FaultSpec::parse).toList();
+    List<FaultSpec> specs = parseFaults(given.text());
     Optional<FaultSpec> custom =
         specs.stream().filter(spec -> spec.kind() instanceof CustomFault).findFirst();
     if (custom.isPresent() && !mayBringFaults(all)) {

@@ -2,6 +2,7 @@ package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.Capability;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -12,6 +13,16 @@ public sealed interface FaultKind permits StandardFault, CustomFault {
 
   /** Returns its name, as users write it. */
   String word();
+
+  /** Returns a request for this kind, with any variant and any target. */
+  default FaultSpec any() {
+    return on("");
+  }
+
+  /** Returns a request for this kind at a role, a node or a link, with any variant. */
+  default FaultSpec on(String target) {
+    return new FaultSpec(this, Optional.empty(), target);
+  }
 
   /** Returns all variants of this kind. A particular cluster may support fewer. */
   List<Variant> variants();
