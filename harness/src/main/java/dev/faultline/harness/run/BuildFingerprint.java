@@ -3,6 +3,7 @@ package dev.faultline.harness.run;
 import com.google.common.base.Splitter;
 import com.google.common.hash.Hashing;
 import com.google.common.io.MoreFiles;
+import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.ContainerImage;
 import java.io.File;
@@ -37,7 +38,9 @@ public final class BuildFingerprint {
         .forEach(files::add);
     Set<List<Object>> seen = new LinkedHashSet<>();
     for (Scenario scenario : scenarios) {
-      scenario.faults().plan().ifPresent(files::add);
+      if (scenario.faults().plan().orElse(null) instanceof PlanSource.InFile(Path file)) {
+        files.add(file);
+      }
       scenario.system().roles().ifPresent(roles -> files.addAll(roles.includedFiles()));
       Optional<Path> commands = scenario.load().commands();
       if (commands.isPresent()) {

@@ -10,6 +10,7 @@ import dev.faultline.harness.compose.ComposedSystem;
 import dev.faultline.harness.existing.ExistingCluster;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.scenario.WorkloadCatalog;
@@ -79,9 +80,7 @@ record LoadedSystem(
     ClusterSettings cluster = scenario.cluster();
     URLClassLoader plugins = Plugins.loader(cluster.plugins());
     try {
-      Optional<Path> file = scenario.faults().plan();
-      Optional<FaultPlan> plan =
-          file.isPresent() ? Optional.of(RunSetup.readPlan(file.get())) : Optional.empty();
+      Optional<FaultPlan> plan = scenario.faults().plan().map(PlanSource::plan);
       return new LoadedSystem(
           system(scenario, plan, Optional.empty(), plugins),
           cluster.plugins().isEmpty() ? WorkloadCatalog.ofClassPath() : WorkloadCatalog.in(plugins),

@@ -8,6 +8,7 @@ import dev.faultline.checkers.history.HistoryReader;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.results.ExitCode;
@@ -109,7 +110,7 @@ public final class Reanalysis {
         before.map(RunSummary::system).orElseGet(() -> systemName(scenario)),
         before.map(RunSummary::links),
         before.map(RunSummary::systemVersion),
-        RunSetup.readPlan(directory.planJson()).kinds(),
+        new PlanSource.InFile(directory.planJson()).plan().kinds(),
         before.map(RunSummary::faultline).orElse(Run.VERSION),
         before
             .map(RunSummary::started)

@@ -1,6 +1,5 @@
 package dev.faultline.harness.run;
 
-import dev.faultline.harness.TextFile;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.LinkBackend;
@@ -9,7 +8,6 @@ import dev.faultline.harness.commands.CommandFiles;
 import dev.faultline.harness.commands.CommandKind;
 import dev.faultline.harness.docker.ServiceImages;
 import dev.faultline.harness.scenario.ClusterSettings;
-import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.SystemChoice;
@@ -22,19 +20,15 @@ import dev.faultline.harness.system.file.FaultCommands;
 import dev.faultline.harness.system.machine.RunCertificates;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.NearestName;
-import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
-import dev.faultline.nemeses.plan.PlanJson;
 import dev.faultline.workloads.Workload;
 import dev.faultline.workloads.commands.CommandsWorkload;
 import dev.faultline.workloads.rules.RulesWorkload;
-import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -350,26 +344,5 @@ public record RunSetup(RunRequest request, List<String> remarks, LoadedSystem sy
 
   static boolean isAskedFor(FaultKind kind, Scenario scenario) {
     return scenario.faults().kinds().stream().anyMatch(spec -> spec.kind().equals(kind));
-  }
-
-  /**
-   * Reads a fault plan from {@code file}. If the path itself starts with an opening brace, it is
-   * parsed as an inline JSON plan.
-   */
-  public static FaultPlan readPlan(Path file) {
-    try {
-      String text = file.toString();
-      return text.startsWith("{")
-          ? new PlanJson().read(text, "--" + FaultSettings.PLAN.word())
-          : new PlanJson().read(TextFile.read(file), text);
-    } catch (PlanException e) {
-      throw new UserError("plan", e.advice());
-    } catch (NoSuchFileException unused) {
-      throw new UserError("plan", TextFile.missing(file));
-    } catch (TextFile.UnreadableException e) {
-      throw new UserError("plan", String.valueOf(e.getMessage()));
-    } catch (IOException e) {
-      throw new UserError("plan", file + " cannot be read: " + e.getMessage());
-    }
   }
 }

@@ -34,7 +34,7 @@ public record FaultSettings(
     Duration every,
     Duration lasting,
     Optional<EndCondition> until,
-    Optional<Path> plan,
+    Optional<PlanSource> plan,
     boolean finalRestart,
     boolean wipeOnRestart,
     List<String> corruptFiles,
@@ -129,14 +129,14 @@ public record FaultSettings(
               until -> until.map(EndCondition::toString).orElse(""))
           .unusedWhere(FaultSettings::withoutTimes);
 
-  public static final ScenarioKey<Optional<Path>> PLAN =
+  public static final ScenarioKey<Optional<PlanSource>> PLAN =
       new ScenarioKey<>(
           "plan",
           "FILE",
           "",
           "Inject exactly the faults of this plan instead of random ones: a file such as a run's plan.json, or its JSON text.",
-          (given, unused) -> given.optional().map(Path::of),
-          plan -> plan.map(file -> ScenarioKey.quoted(file.toString())).orElse(""));
+          (given, unused) -> given.optional().map(PlanSource::parse),
+          plan -> plan.map(source -> ScenarioKey.quoted(source.text())).orElse(""));
 
   public static final ScenarioKey<Boolean> FINAL_RESTART =
       ScenarioKey.onOff(

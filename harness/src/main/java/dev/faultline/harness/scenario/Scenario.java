@@ -8,6 +8,7 @@ import dev.faultline.harness.compose.Service;
 import dev.faultline.harness.system.SystemOptions;
 import dev.faultline.harness.system.file.RoleLayout;
 import dev.faultline.nemeses.NearestName;
+import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.workloads.Option;
 import java.text.Normalizer;
 import java.time.Duration;
@@ -221,6 +222,19 @@ public record Scenario(
     }
     GivenOptions given = provisional.get().with(SEED, seed().toString());
     return read(withServices(given, compose.nodes(images)), system, Optional.empty());
+  }
+
+  /** Returns this scenario with exactly the faults of {@code plan}. */
+  public Scenario withPlan(FaultPlan plan) {
+    PlanSource source = new PlanSource.Inline(plan);
+    Map<String, Object> changed = new HashMap<>(values);
+    changed.put(FaultSettings.PLAN.word(), Optional.of(source));
+    return new Scenario(
+        changed,
+        system,
+        ofPlugins,
+        places,
+        provisional.map(given -> given.with(FaultSettings.PLAN, source.text())));
   }
 
   private static GivenOptions withServices(GivenOptions given, List<String> services) {

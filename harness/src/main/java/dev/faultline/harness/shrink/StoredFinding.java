@@ -9,6 +9,7 @@ import dev.faultline.harness.run.RunReport;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.FaultSettings;
 import dev.faultline.harness.scenario.GivenOptions;
+import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.vary.Candidate;
 import dev.faultline.harness.vary.RunOutcome;
@@ -36,7 +37,7 @@ public record StoredFinding(RunReport report, Candidate candidate) {
               + "; only an INVALID run can be minimized or explained");
     }
     GivenOptions options = GivenOptions.read(report.directory().scenarioYaml());
-    FaultPlan plan = RunSetup.readPlan(report.directory().planJson());
+    FaultPlan plan = new PlanSource.InFile(report.directory().planJson()).plan();
     return new StoredFinding(report, new Candidate(options.with(FaultSettings.PLAN, ""), plan));
   }
 

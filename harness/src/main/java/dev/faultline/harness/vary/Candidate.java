@@ -119,7 +119,7 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
 
   /** Prepares a run whose directory, if it gets one, is created in {@code runs}. */
   public RunSetup prepare(Path runs) {
-    Scenario scenario = with(FaultSettings.PLAN, new PlanJson().writeInLine(plan)).scenario();
+    Scenario scenario = scenario().withPlan(plan);
     return RunSetup.of(scenario, runs, reproductionCommand(scenario));
   }
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.faultline.harness.Seed;
 import dev.faultline.harness.UserError;
 import dev.faultline.nemeses.fault.FaultSpec;
+import dev.faultline.nemeses.plan.FaultPlan;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,6 +130,19 @@ class ScenarioTest {
                     LoadSettings.RATE, "12.5",
                     FaultSettings.PLAN, "some where/plan.json")));
     assertThat(Scenario.resolve(GivenOptions.read(write(scenario.toYaml())))).isEqualTo(scenario);
+  }
+
+  @Test
+  void anInlinePlanSurvivesTheScenarioFile() throws Exception {
+    FaultPlan plan =
+        PlanSource.parse(
+                """
+                {"version": 1, "steps": [{"id": "a//b, c", "at": "1s", "for": "1s", "fault": "kill:all"}]}
+                """)
+            .plan();
+    String yaml = Scenario.resolve(GivenOptions.NONE).withPlan(plan).toYaml();
+    assertThat(Scenario.resolve(GivenOptions.read(write(yaml))).faults().plan())
+        .contains(new PlanSource.Inline(plan));
   }
 
   @Test

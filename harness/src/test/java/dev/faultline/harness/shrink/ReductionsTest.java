@@ -2,11 +2,11 @@ package dev.faultline.harness.shrink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.run.SimulatedRun;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.LoadSettings;
+import dev.faultline.harness.scenario.PlanSource;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.system.NodeWatch;
 import dev.faultline.harness.vary.Candidate;
@@ -50,7 +50,7 @@ class ReductionsTest {
     Candidate found =
         new Candidate(
             GivenOptions.read(story.resolve("scenario.yaml")),
-            RunSetup.readPlan(story.resolve("plan.json")));
+            new PlanSource.InFile(story.resolve("plan.json")).plan());
     SimulatedRun run = ShrunkRuns.again(found, NodeWatch.NONE);
     // The story only supplies a stale read after a fault. These runs are shorter.
     Candidate original =

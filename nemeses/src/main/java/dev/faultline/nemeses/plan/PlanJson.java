@@ -30,7 +30,7 @@ public final class PlanJson {
   /** The version of the format that is written. */
   public static final int VERSION = 1;
 
-  private final JsonMapper mapper =
+  private static final JsonMapper MAPPER =
       JsonMapper.builder()
           .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -47,14 +47,21 @@ public final class PlanJson {
   private record PlanForm(@Nullable Integer version, @Nullable List<@Nullable StepForm> steps) {}
 
   public String write(FaultPlan plan) {
+    return MAPPER.writeValueAsString(form(plan)) + "\n";
+  }
+
+  private static PlanForm form(FaultPlan plan) {
     List<@Nullable StepForm> steps = new ArrayList<>();
     plan.steps().forEach(step -> steps.add(StepForm.of(step)));
-    return mapper.writeValueAsString(new PlanForm(VERSION, steps)) + "\n";
+    return new PlanForm(VERSION, steps);
   }
 
   /** Writes a plan on a single line, for use in a command. */
   public String writeInLine(FaultPlan plan) {
-    return write(plan).replaceAll("\\s*\\n\\s*", "").replaceAll("(?<=[\\[,:]) | (?=[\\]:])", "");
+    return MAPPER
+        .writer()
+        .without(SerializationFeature.INDENT_OUTPUT)
+        .writeValueAsString(form(plan));
   }
 
   /**
@@ -65,7 +72,7 @@ public final class PlanJson {
   public FaultPlan read(String json, String source) {
     PlanForm form;
     try {
-      form = mapper.readValue(json, PlanForm.class);
+      form = MAPPER.readValue(json, PlanForm.class);
     } catch (UnrecognizedPropertyException e) {
       List<String> known =
           Objects.requireNonNullElse(e.getKnownPropertyIds(), List.of()).stream()
@@ -108,13 +115,14 @@ public final class PlanJson {
    * Finds the position of an unknown key. Jackson knows its path but not its position, because it
    * buffers properties until a record is complete.
    */
-  private @Nullable TokenStreamLocation location(String json, UnrecognizedPropertyException e) {
+  private static @Nullable TokenStreamLocation location(
+      String json, UnrecognizedPropertyException e) {
     StringBuilder pointer = new StringBuilder();
     for (JacksonException.Reference step : e.getPath()) {
       Object name = step.getPropertyName() == null ? step.getIndex() : step.getPropertyName();
       pointer.append('/').append(name);
     }
-    try (JsonParser parser = mapper.createParser(json)) {
+    try (JsonParser parser = MAPPER.createParser(json)) {
       while (parser.nextToken() != null) {
         if (parser.currentToken() == JsonToken.PROPERTY_NAME
             && parser.streamReadContext().pathAsPointer().toString().contentEquals(pointer)) {
