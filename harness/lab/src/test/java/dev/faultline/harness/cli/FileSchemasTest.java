@@ -8,6 +8,8 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import dev.faultline.harness.system.file.SystemFile;
+import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.plan.PlanJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,12 +38,42 @@ class FileSchemasTest {
   private static final Path SCHEMAS = ROOT.resolve("docs/schemas");
 
   private final JsonNode system = new JsonMapper().readTree(SCHEMAS.resolve("system.schema.json"));
+  private final JsonNode plan = new JsonMapper().readTree(SCHEMAS.resolve("plan.schema.json"));
 
   @Test
   void generatedFilesAreCurrent() throws IOException {
     assertCurrent("docs/schemas/scenario.schema.json", FileSchemas.text(FileSchemas.scenario()));
     assertCurrent("docs/schemas/campaign.schema.json", FileSchemas.text(FileSchemas.campaign()));
     assertCurrent("docs/reference/file-keys.md", FileSchemas.reference(system));
+    assertCurrent("docs/reference/plan-files.md", FileSchemas.planReference(plan));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ''                                 | {"x": 1}
+          /definitions/step                  | {"steps": [{"x": 1}]}
+          /definitions/step/properties/after | {"steps": [{"after": {"x": 1}}]}
+          """)
+  void planSchemaHasExactlyTheKeysThatTheReaderAccepts(String pointer, String json) {
+    PlanException error = (PlanException) catchThrowable(() -> new PlanJson().read(json, "plan"));
+    assertThat(error.remedy().replaceAll("Valid keys: |\\.", "").split(", "))
+        .containsExactlyInAnyOrderElementsOf(plan.at(pointer + "/properties").propertyNames());
+  }
+
+  @Tag("nightly")
+  @Test
+  void storedPlansAndTheDocumentedExampleAreValid() throws IOException {
+    String example = FileSchemas.planReference(plan).split("```(json)?", -1)[1];
+    assertThat(new PlanJson().read(example, "example").steps()).hasSize(2);
+    assertThat(errors("plan", example)).isEmpty();
+    for (String module : List.of("harness", "nemeses")) {
+      assertThat(files(module + "/src/test/resources", "plan.json"))
+          .isNotEmpty()
+          .allSatisfy(file -> assertThat(errors("plan", Files.readString(file))).isEmpty());
+    }
   }
 
   private static void assertCurrent(String file, String expected) throws IOException {
@@ -134,6 +166,8 @@ class FileSchemasTest {
           scenario | '{nodes: {a: 1}}'                                        | false
           scenario | '{shoppers: 3}'                                          | false
           scenario | '{shoppers: 3, plugin: shop.jar}'                        | true
+          plan     | '{version: 2}'                                           | false
+          plan     | '{version: 1, steps: [{id: a, for: 1s, fault: b}]}'      | false
           campaign | '{seeds: 0}'                                             | false
           campaign | '{matrx: {nodes: [3, 5]}}'                               | false
           """)
