@@ -8,6 +8,7 @@ import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.SiteCall;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
 import dev.faultline.nemeses.plan.FaultStep;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -87,15 +88,7 @@ final class MovedSites {
             Math.clamp(calls, 1, failpoint.call()),
             failpoint.isOptional());
     Fault aimed =
-        new Fault(
-            fault.kind(),
-            fault.variant(),
-            fault.nodes(),
-            fault.state(),
-            fault.clock(),
-            fault.target(),
-            fault.exchange(),
-            moved);
+        new Fault(new ArmFailpoint(moved), fault.variant(), fault.nodes(), fault.target());
     return new FaultStep(step.id(), step.trigger(), step.duration(), aimed, step.until());
   }
 

@@ -4,7 +4,7 @@ import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkEffect;
 import dev.faultline.nemeses.fault.ActiveFault;
-import dev.faultline.nemeses.fault.Fault.Symptom;
+import dev.faultline.nemeses.fault.Symptom;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -22,7 +22,7 @@ final class AffectedMessages {
     this.fault = fault;
     this.cluster = cluster;
     this.effects =
-        switch (fault.fault().symptom()) {
+        switch (fault.fault().action().symptom()) {
           case Symptom.Silence unused -> List.of(LinkEffect.DROP);
           case Symptom.Delay unused -> List.of(LinkEffect.DELAY);
           case Symptom.Disturbance(Duration stall) ->

@@ -8,8 +8,8 @@ import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.CustomFault;
-import dev.faultline.nemeses.fault.Fault.Symptom;
 import dev.faultline.nemeses.fault.Reach;
+import dev.faultline.nemeses.fault.Symptom;
 import dev.faultline.results.text.NumberText;
 import java.time.Duration;
 import java.util.Collection;
@@ -106,7 +106,7 @@ final class EffectProbes {
   Map<String, Probe<?>> now() {
     Visibility visibility = new Visibility(runner, fault.id());
     Map<String, Probe<?>> probes = new LinkedHashMap<>();
-    switch (fault.fault().symptom()) {
+    switch (fault.fault().action().symptom()) {
       case Symptom.Silence unused -> silence(visibility, probes);
       case Symptom.Delay delay ->
           disturbed(visibility).forEach(link -> probes.put(link.toString(), delay(link, delay)));
@@ -183,7 +183,7 @@ final class EffectProbes {
 
   private <A> Probe<A> silence(
       String subject, Duration deadline, Supplier<CompletionStage<A>> question) {
-    boolean anyError = fault.fault().symptom() instanceof Symptom.Absence;
+    boolean anyError = fault.fault().action().symptom() instanceof Symptom.Absence;
     return new Probe<>(
         question,
         deadline,

@@ -6,7 +6,7 @@ import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.EffectProbes.Probe;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.CustomFault;
-import dev.faultline.nemeses.fault.Fault.Symptom;
+import dev.faultline.nemeses.fault.Symptom;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -124,7 +124,7 @@ final class Evidence {
   }
 
   private boolean isEnough(Map<String, Probe<?>> probes) {
-    boolean one = fault.fault().symptom() instanceof Symptom.Disturbance;
+    boolean one = fault.fault().action().symptom() instanceof Symptom.Disturbance;
     return !proven.isEmpty() && (one || proven.containsAll(probes.keySet()));
   }
 

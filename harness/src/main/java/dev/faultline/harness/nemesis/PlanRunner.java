@@ -4,7 +4,6 @@ import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.loop.TimedCall.Answer;
-import dev.faultline.nemeses.CallFault;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Failpoint;
@@ -12,7 +11,9 @@ import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.ActiveFaults;
-import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
+import dev.faultline.nemeses.fault.FaultAction.ChangeAndRestart;
+import dev.faultline.nemeses.fault.FaultAction.HitCall;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
@@ -155,7 +156,9 @@ public final class PlanRunner {
   public CompletionStage<List<FaultRecord>> begin() {
     restarts.begin();
     for (FaultStep step : plan.steps()) {
-      runs.put(step.id(), Restarts.handles(step.fault()) ? restarts.create(step) : create(step));
+      runs.put(
+          step.id(),
+          step.fault().action() instanceof ChangeAndRestart ? restarts.create(step) : create(step));
       switch (step.trigger()) {
         case Trigger.At(Duration since) -> strikeAfter(step, since);
         case Trigger.After unused -> awaitingTrigger.add(step);
@@ -185,13 +188,11 @@ public final class PlanRunner {
   }
 
   private Step create(FaultStep step) {
-    Failpoint failpoint = step.fault().failpoint();
-    if (failpoint != null) {
-      return new FailpointRun(step, failpoint, this);
-    }
-    return step.fault().symptom() instanceof Fault.Symptom.CallHit(CallFault call)
-        ? new CallFaultRun(step, call, this)
-        : new StepRun(step, this);
+    return switch (step.fault().action()) {
+      case ArmFailpoint(Failpoint failpoint) -> new FailpointRun(step, failpoint, this);
+      case HitCall hit -> new CallFaultRun(step, hit.call(), this);
+      default -> new StepRun(step, this);
+    };
   }
 
   private void awaitEffect(Step run, long deadlineNanos, CompletableFuture<FaultRecord> known) {

@@ -4,7 +4,6 @@ import com.google.common.collect.Comparators;
 import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.fault.Fault;
-import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.CorruptionShape;
 import dev.faultline.nemeses.fault.Variant.UpgradeShape;
@@ -66,12 +65,6 @@ public final class Restarts {
   Restarts(PlanRunner runner, RestartSettings settings) {
     this.runner = runner;
     this.settings = settings;
-  }
-
-  /** Returns whether {@code fault} changes a node permanently while it restarts it. */
-  public static boolean handles(Fault fault) {
-    FaultKind kind = fault.kind();
-    return kind == StandardFault.UPGRADE || kind == StandardFault.CORRUPT;
   }
 
   /** Records the version with which each node begins, if the run has an upgrade. */

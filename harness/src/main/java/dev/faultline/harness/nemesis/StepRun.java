@@ -7,8 +7,8 @@ import dev.faultline.harness.system.Maintenance;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.ActiveFault;
 import dev.faultline.nemeses.fault.CustomFault;
-import dev.faultline.nemeses.fault.Fault.Symptom;
 import dev.faultline.nemeses.fault.StandardFault;
+import dev.faultline.nemeses.fault.Symptom;
 import dev.faultline.nemeses.plan.EndCondition;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
@@ -274,7 +274,7 @@ final class StepRun extends Step {
    * restored. If so, the fault was effective, however briefly.
    */
   private boolean wasFoundAsMeant(ActiveFault fault) {
-    return step.fault().symptom() instanceof Symptom.Condition(NodeCondition condition)
+    return step.fault().action().symptom() instanceof Symptom.Condition(NodeCondition condition)
         && fault.targets().stream().allMatch(node -> runner.found.get(node) == condition);
   }
 

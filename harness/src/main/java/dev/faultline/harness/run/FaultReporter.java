@@ -9,12 +9,12 @@ import dev.faultline.harness.interpreter.Recorder;
 import dev.faultline.harness.loop.Scheduler;
 import dev.faultline.harness.nemesis.FaultLog;
 import dev.faultline.harness.nemesis.FaultRecord;
-import dev.faultline.harness.nemesis.Restarts;
 import dev.faultline.nemeses.Damage;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.ChangeAndRestart;
 import dev.faultline.nemeses.fault.FaultScope;
 import dev.faultline.nemeses.fault.PartitionShape;
 import java.util.ArrayList;
@@ -212,9 +212,9 @@ final class FaultReporter implements FaultLog {
   }
 
   private static String words(FaultRecord fault) {
-    String degree = fault.fault().degree();
+    String description = fault.fault().action().description();
     return (fault.fault().name() + " " + String.join(",", fault.targets())).strip()
-        + (degree.isEmpty() ? "" : " (" + degree + ")");
+        + (description.isEmpty() ? "" : " (" + description + ")");
   }
 
   private static boolean hitCall(FaultRecord fault) {
@@ -225,7 +225,7 @@ final class FaultReporter implements FaultLog {
     if (hitCall(fault)) {
       return "fault ended: " + fault.detail();
     }
-    if (fault.effect() == Effect.EFFECTIVE && Restarts.handles(fault.fault())) {
+    if (fault.effect() == Effect.EFFECTIVE && fault.fault().action() instanceof ChangeAndRestart) {
       return "node restarted: " + words(fault); // Its change stays.
     }
     return fault.effect() == Effect.EFFECTIVE
@@ -258,9 +258,9 @@ final class FaultReporter implements FaultLog {
     return new FaultAttributes(
         fault.variant().word(),
         peers(record),
-        hitCall(record) ? record.detail() : fault.degree(),
-        fault.restartsTargets(),
-        fault.killsTargets() && !awaitsCall,
+        hitCall(record) ? record.detail() : fault.action().description(),
+        fault.action().restartsTargets(),
+        fault.action().killsTargets() && !awaitsCall,
         fault.kind() instanceof CustomFault,
         failpoint == null ? "" : failpoint.timing().word(),
         failpoint == null ? "" : failpoint.site().toString());

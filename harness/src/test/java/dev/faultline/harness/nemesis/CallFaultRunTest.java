@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.nemeses.CallInjector;
-import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.Link;
-import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.HitCall;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.Target;
 import java.nio.ByteBuffer;
@@ -19,14 +18,7 @@ import org.junit.jupiter.api.Test;
 class CallFaultRunTest extends PlansOnACluster {
 
   private static Fault first(StandardFault kind) {
-    return new Fault(
-        kind,
-        Target.ONE,
-        List.of("n1"),
-        LinkState.slow(Duration.ofMillis(300), Duration.ZERO),
-        ClockState.RIGHT,
-        "",
-        1);
+    return new Fault(new HitCall(kind, 1, Duration.ofMillis(300)), Target.ONE, List.of("n1"), "");
   }
 
   private void callAt(long millis, String from, String to) {

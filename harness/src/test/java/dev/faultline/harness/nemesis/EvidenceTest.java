@@ -13,6 +13,11 @@ import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.DegradeDisk;
+import dev.faultline.nemeses.fault.FaultAction.Delay;
+import dev.faultline.nemeses.fault.FaultAction.Reset;
+import dev.faultline.nemeses.fault.FaultAction.SkewClock;
+import dev.faultline.nemeses.fault.FaultAction.Throttle;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
@@ -93,20 +98,11 @@ class EvidenceTest {
 
   private static Fault slow(int millis) {
     return new Fault(
-        StandardFault.SLOW,
-        Target.ALL,
-        List.of(),
-        LinkState.slow(Duration.ofMillis(millis), Duration.ZERO),
-        ClockState.RIGHT);
+        new Delay(Duration.ofMillis(millis), Duration.ZERO), Target.ALL, List.of(), "");
   }
 
   private static Fault reset() {
-    return new Fault(
-        StandardFault.RESET,
-        Target.ONE,
-        List.of("n1"),
-        LinkState.resetting(Duration.ofSeconds(1)),
-        ClockState.RIGHT);
+    return new Fault(new Reset(Duration.ofSeconds(1)), Target.ONE, List.of("n1"), "");
   }
 
   private static Fault disconnect() {
@@ -163,16 +159,7 @@ class EvidenceTest {
         begin(
             at("s", 1, 40, slow(100)),
             at("again", 10, 5, slow(50)),
-            at(
-                "narrow",
-                20,
-                5,
-                new Fault(
-                    StandardFault.BANDWIDTH,
-                    Target.ALL,
-                    List.of(),
-                    LinkState.narrow(16_000),
-                    ClockState.RIGHT)));
+            at("narrow", 20, 5, new Fault(new Throttle(16_000), Target.ALL, List.of(), "")));
     loop.runFor(Duration.ofSeconds(5));
     cluster.pretending.add("shape");
     assertThat(effects(runner)).containsExactly(Effect.EFFECTIVE, Effect.SKIPPED, Effect.SKIPPED);
@@ -320,11 +307,10 @@ class EvidenceTest {
   }
 
   private static Fault disk(DiskShape shape) {
-    LinkState slow = LinkState.slow(Duration.ofMillis(300), Duration.ZERO);
-    return new Fault(StandardFault.DISK, shape, List.of("n1"), slow, ClockState.RIGHT);
+    return new Fault(new DegradeDisk(shape, Duration.ofMillis(300)), shape, List.of("n1"), "");
   }
 
   private static Fault clock(ClockShape shape, ClockState state) {
-    return new Fault(StandardFault.CLOCK, shape, List.of("n1"), LinkState.HEALTHY, state);
+    return new Fault(new SkewClock(shape, state), shape, List.of("n1"), "");
   }
 }

@@ -46,7 +46,7 @@ class FailpointRunTest extends PlansOnACluster {
 
     assertThat(story.getFirst()).isEqualTo("3000 start p1 [n2] pending");
     assertThat(story.get(1)).matches("400\\d stop p1 \\[n2] effective");
-    assertThat(record.fault().degree()).endsWith(SITE.toString());
+    assertThat(record.fault().action().description()).endsWith(SITE.toString());
     assertThat(record.detail()).isEqualTo("in save, called by main");
     assertThat(cluster.acts).isEqualTo(restarts ? List.of("kill n2", "start n2") : List.of());
     assertThat(cluster.armed).isEmpty();

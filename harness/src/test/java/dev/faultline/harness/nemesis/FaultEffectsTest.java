@@ -6,10 +6,14 @@ import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
-import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.Delay;
+import dev.faultline.nemeses.fault.FaultAction.DropPackets;
+import dev.faultline.nemeses.fault.FaultAction.Fragment;
+import dev.faultline.nemeses.fault.FaultAction.Reset;
+import dev.faultline.nemeses.fault.FaultAction.Throttle;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.DiskShape;
@@ -42,42 +46,22 @@ class FaultEffectsTest extends PlansOnACluster {
                 40,
                 5,
                 new Fault(
-                    StandardFault.LOSSY,
+                    new DropPackets(0.2, Duration.ofMillis(200), Duration.ZERO),
                     Target.ONE,
                     List.of("n1"),
-                    LinkState.lossy(0.2, Duration.ofMillis(200), Duration.ZERO),
-                    ClockState.RIGHT)),
+                    "")),
             at(
                 "reset",
                 50,
                 5,
-                new Fault(
-                    StandardFault.RESET,
-                    Target.LEADER,
-                    List.of(),
-                    LinkState.resetting(Duration.ofSeconds(1)),
-                    ClockState.RIGHT)),
+                new Fault(new Reset(Duration.ofSeconds(1)), Target.LEADER, List.of(), "")),
             at("kill", 60, 5, new Fault(KILL, Target.ALL, List.of())),
-            at(
-                "narrow",
-                70,
-                5,
-                new Fault(
-                    StandardFault.BANDWIDTH,
-                    Target.ALL,
-                    List.of(),
-                    LinkState.narrow(16_000),
-                    ClockState.RIGHT)),
+            at("narrow", 70, 5, new Fault(new Throttle(16_000), Target.ALL, List.of(), "")),
             at(
                 "slice",
                 80,
                 5,
-                new Fault(
-                    StandardFault.SLICE,
-                    Target.ONE,
-                    List.of("n2"),
-                    LinkState.sliced(64, Duration.ofMillis(2)),
-                    ClockState.RIGHT)),
+                new Fault(new Fragment(64, Duration.ofMillis(2)), Target.ONE, List.of("n2"), "")),
             at("disconnect", 90, 5, new Fault(DISCONNECT, Target.LEADER, List.of())));
     assertThat(records).extracting(FaultRecord::effect).containsOnly(Effect.EFFECTIVE);
     assertThat(records.getFirst().targets()).containsExactly("n3");
@@ -98,34 +82,15 @@ class FaultEffectsTest extends PlansOnACluster {
                 "reset",
                 20,
                 5,
-                new Fault(
-                    StandardFault.RESET,
-                    Target.ALL,
-                    List.of(),
-                    LinkState.resetting(Duration.ofSeconds(1)),
-                    ClockState.RIGHT)),
+                new Fault(new Reset(Duration.ofSeconds(1)), Target.ALL, List.of(), "")),
             at("kill", 30, 5, kill("n1")),
             at("pause", 40, 5, pause("n1")),
-            at(
-                "narrow",
-                50,
-                5,
-                new Fault(
-                    StandardFault.BANDWIDTH,
-                    Target.ALL,
-                    List.of(),
-                    LinkState.narrow(16_000),
-                    ClockState.RIGHT)),
+            at("narrow", 50, 5, new Fault(new Throttle(16_000), Target.ALL, List.of(), "")),
             at(
                 "slice",
                 60,
                 5,
-                new Fault(
-                    StandardFault.SLICE,
-                    Target.ALL,
-                    List.of(),
-                    LinkState.sliced(64, Duration.ofMillis(2)),
-                    ClockState.RIGHT)),
+                new Fault(new Fragment(64, Duration.ofMillis(2)), Target.ALL, List.of(), "")),
             at("disconnect", 70, 5, disconnect("n1")));
     assertThat(records).extracting(FaultRecord::effect).containsOnly(Effect.INEFFECTIVE);
     assertThat(records.getFirst().detail()).contains("still answered");
@@ -193,11 +158,10 @@ class FaultEffectsTest extends PlansOnACluster {
     cluster.lead("n1", 1);
     Fault slowOfOne =
         new Fault(
-            StandardFault.SLOW,
+            new Delay(Duration.ofMillis(100), Duration.ofMillis(20)),
             Target.ONE,
             List.of("n1"),
-            LinkState.slow(Duration.ofMillis(100), Duration.ofMillis(20)),
-            ClockState.RIGHT);
+            "");
     PlanRunner runner =
         runner(
             at("d", 1, 30, disconnect("n1")),
@@ -261,11 +225,10 @@ class FaultEffectsTest extends PlansOnACluster {
             1,
             5,
             new Fault(
-                StandardFault.SLOW,
+                new Delay(Duration.ofMillis(100), Duration.ofMillis(20)),
                 Target.ONE,
                 List.of("n1"),
-                LinkState.slow(Duration.ofMillis(100), Duration.ofMillis(20)),
-                ClockState.RIGHT));
+                ""));
     assertThat(run(one).getFirst().effect()).isEqualTo(Effect.INEFFECTIVE);
   }
 

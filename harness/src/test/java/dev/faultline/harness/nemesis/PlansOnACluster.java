@@ -7,10 +7,9 @@ import static dev.faultline.nemeses.fault.StandardFault.PAUSE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.harness.loop.VirtualScheduler;
-import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.Delay;
 import dev.faultline.nemeses.fault.PartitionShape;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant.Target;
@@ -124,11 +123,7 @@ abstract class PlansOnACluster {
 
   static Fault slow() {
     return new Fault(
-        StandardFault.SLOW,
-        Target.ALL,
-        List.of(),
-        LinkState.slow(Duration.ofMillis(100), Duration.ofMillis(20)),
-        ClockState.RIGHT);
+        new Delay(Duration.ofMillis(100), Duration.ofMillis(20)), Target.ALL, List.of(), "");
   }
 
   void assertAllIsWell() {

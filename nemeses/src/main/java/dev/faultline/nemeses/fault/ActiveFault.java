@@ -3,7 +3,6 @@ package dev.faultline.nemeses.fault;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
-import dev.faultline.nemeses.fault.Variant.DiskShape;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -45,31 +44,8 @@ public record ActiveFault(
 
   /** Returns the condition in which this fault keeps its targets. */
   public NodeCondition condition() {
-    return switch (fault.kind()) {
-      case StandardFault.KILL, StandardFault.CORRUPT -> NodeCondition.DOWN;
-      // A node that is shutting down exits on its own, and is killed only afterwards.
-      case StandardFault.UPGRADE -> mayCrashTargets ? NodeCondition.RUNNING : NodeCondition.DOWN;
-      case StandardFault.PAUSE -> NodeCondition.PAUSED;
-      case StandardFault.MEMBER -> NodeCondition.ABSENT;
-      case StandardFault.DISK ->
-          fault.variant() == DiskShape.LOST_WRITES ? NodeCondition.DOWN : NodeCondition.RUNNING;
-      case StandardFault.PARTITION,
-          StandardFault.SLOW,
-          StandardFault.LOSSY,
-          StandardFault.RESET,
-          StandardFault.BANDWIDTH,
-          StandardFault.SLICE,
-          StandardFault.LOST_REPLY,
-          StandardFault.FAILED_CALL,
-          StandardFault.SLOW_CALL,
-          StandardFault.CALL_CRASH,
-          StandardFault.DISCONNECT,
-          StandardFault.CLOCK,
-          StandardFault.FAILPOINT ->
-          NodeCondition.RUNNING;
-      case CustomFault unused ->
-          NodeCondition.RUNNING; // A custom fault manages its targets itself.
-    };
+    // A node that is shutting down for an upgrade exits on its own, and is killed only afterwards.
+    return mayCrashTargets ? NodeCondition.RUNNING : fault.action().condition();
   }
 
   /** Returns the nodes that this fault keeps down, paused or out of the membership. */

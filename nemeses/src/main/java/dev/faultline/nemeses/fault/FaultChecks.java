@@ -1,11 +1,9 @@
 package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NearestName;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
-import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import java.time.Duration;
 import java.util.HashSet;
@@ -19,76 +17,7 @@ final class FaultChecks {
   private static final double MAX_CLOCK_RATE = 10;
   private static final Duration MAX_CLOCK_OFFSET = Duration.ofDays(3650);
 
-  private static final int MAX_EXCHANGE = 1_000_000;
-
   private FaultChecks() {}
-
-  /** Validates and returns the properties of {@code state} that apply to the fault's kind. */
-  static LinkState checked(FaultKind kind, Variant variant, LinkState state) {
-    return switch (kind) {
-      case StandardFault.SLOW -> {
-        positive("latency", state.latency());
-        if (state.jitter().isNegative() || state.jitter().compareTo(state.latency()) > 0) {
-          throw new PlanException(
-              "jitter must be between 0 and the latency", "Choose a smaller jitter.");
-        }
-        yield LinkState.slow(state.latency(), state.jitter());
-      }
-      case StandardFault.LOSSY -> {
-        positive("stall", state.stall());
-        double probability = state.stallProbability();
-        if (!(probability > 0 && probability < 1)) {
-          throw new PlanException(
-              "the probability of a stall must be between 0 and 1, but is " + probability,
-              "Choose a probability such as 0.2.");
-        }
-        if (state.resetEvery().isNegative()) {
-          throw new PlanException("resetEvery must not be negative", "Use 0s to disable resets.");
-        }
-        yield LinkState.lossy(probability, state.stall(), state.resetEvery());
-      }
-      case StandardFault.RESET -> {
-        positive("resetEvery", state.resetEvery());
-        yield LinkState.resetting(state.resetEvery());
-      }
-      // The minimum is the lowest rate that proxies support. Above the maximum, a probe cannot
-      // detect the limit.
-      case StandardFault.BANDWIDTH -> {
-        within("bytesPerSecond", state.bytesPerSecond(), 1_000, 5_000_000);
-        yield LinkState.narrow(state.bytesPerSecond());
-      }
-      case StandardFault.SLICE -> {
-        within("pieceBytes", state.pieceBytes(), 1, 4096);
-        within("pieceDelay in microseconds", state.pieceDelay().toNanos() / 1000, 100, 100_000);
-        yield LinkState.sliced(state.pieceBytes(), state.pieceDelay());
-      }
-      case StandardFault.DISK -> {
-        if (variant != DiskShape.SLOW) {
-          yield LinkState.HEALTHY;
-        }
-        positive("latency", state.latency());
-        yield LinkState.slow(state.latency(), Duration.ZERO);
-      }
-      case StandardFault.SLOW_CALL -> {
-        positive("latency", state.latency());
-        yield LinkState.slow(state.latency(), Duration.ZERO);
-      }
-      case StandardFault.PARTITION,
-          StandardFault.LOST_REPLY,
-          StandardFault.FAILED_CALL,
-          StandardFault.CALL_CRASH,
-          StandardFault.KILL,
-          StandardFault.PAUSE,
-          StandardFault.DISCONNECT,
-          StandardFault.CLOCK,
-          StandardFault.MEMBER,
-          StandardFault.UPGRADE,
-          StandardFault.CORRUPT,
-          StandardFault.FAILPOINT ->
-          LinkState.HEALTHY;
-      case CustomFault unused -> LinkState.HEALTHY;
-    };
-  }
 
   static ClockState checked(ClockShape shape, ClockState clock) {
     double rate = clock.rate();
@@ -112,23 +41,7 @@ final class FaultChecks {
     return shape.of(clock);
   }
 
-  static int checkedExchange(FaultKind kind, int exchange) {
-    if (!kind.isCallFault()) {
-      return 0;
-    }
-    within("exchange", exchange, 1, MAX_EXCHANGE);
-    return exchange;
-  }
-
-  private static void within(String what, long number, long min, long max) {
-    if (number < min || number > max) {
-      throw new PlanException(
-          "%s must be between %s and %s, but is %s".formatted(what, min, max, number),
-          "Choose a number in that range.");
-    }
-  }
-
-  private static void positive(String what, Duration duration) {
+  static void positive(String what, Duration duration) {
     if (!duration.isPositive()) {
       throw new PlanException(what + " must be greater than zero", "For example, use 200ms.");
     }

@@ -1,7 +1,16 @@
 package dev.faultline.nemeses.fault;
 
 import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.LinkState;
+import dev.faultline.nemeses.fault.FaultAction.DegradeDisk;
+import dev.faultline.nemeses.fault.FaultAction.Delay;
+import dev.faultline.nemeses.fault.FaultAction.DropPackets;
+import dev.faultline.nemeses.fault.FaultAction.Fragment;
+import dev.faultline.nemeses.fault.FaultAction.HitCall;
+import dev.faultline.nemeses.fault.FaultAction.Reset;
+import dev.faultline.nemeses.fault.FaultAction.SkewClock;
+import dev.faultline.nemeses.fault.FaultAction.Throttle;
+import dev.faultline.nemeses.fault.Variant.ClockShape;
+import dev.faultline.nemeses.fault.Variant.DiskShape;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,10 +77,9 @@ public final class FaultGenerator {
   }
 
   private Fault draw(FaultKind kind, Variant variant, String target, List<String> among) {
-    // Choose the severity before the nodes. Changing this order would change the plans of existing
-    // seeds.
-    LinkState state = state(kind);
-    ClockState clock = kind == StandardFault.CLOCK ? clock() : ClockState.RIGHT;
+    // Choose the severity, then the nodes, then the call. Changing this order would change the
+    // plans of existing seeds.
+    FaultAction action = action(kind, variant);
     int count = variant.choice().draw(among.size(), random);
     List<String> pool =
         new ArrayList<>(
@@ -83,8 +91,10 @@ public final class FaultGenerator {
     for (int i = 0; i < count; i++) {
       drawn.add(pool.remove(random.nextInt(pool.size())));
     }
-    int exchange = kind.isCallFault() ? pick(EXCHANGES) : 0;
-    Fault fault = new Fault(kind, variant, drawn, state, clock, target, exchange);
+    if (action instanceof HitCall call) {
+      action = new HitCall(kind, pick(EXCHANGES), call.delay());
+    }
+    Fault fault = new Fault(action, variant, drawn, target);
     fault.check(among);
     return fault;
   }
@@ -99,46 +109,35 @@ public final class FaultGenerator {
     return some.get(random.nextInt(some.size()));
   }
 
-  private LinkState state(FaultKind kind) {
+  private FaultAction action(FaultKind kind, Variant variant) {
     return switch (kind) {
       // From the latency of a busy network to one that delays every round of messages.
       case StandardFault.SLOW -> {
         int millis = 20 * (1 + random.nextInt(15));
-        yield LinkState.slow(Duration.ofMillis(millis), Duration.ofMillis(millis / 2));
+        yield new Delay(Duration.ofMillis(millis), Duration.ofMillis(millis / 2));
       }
       // Linux retransmits after at least 200 ms, and doubles the timeout each time.
       case StandardFault.LOSSY -> {
         Duration stall = Duration.ofMillis(200L * (1 + random.nextInt(5)));
         double probability = (5 + random.nextInt(26)) / 100.0;
         Duration resetEvery = Duration.ofMillis(500L * (2 + random.nextInt(7)));
-        yield LinkState.lossy(probability, stall, resetEvery);
+        yield new DropPackets(probability, stall, resetEvery);
       }
-      case StandardFault.RESET ->
-          LinkState.resetting(Duration.ofMillis(250L * (3 + random.nextInt(6))));
+      case StandardFault.RESET -> new Reset(Duration.ofMillis(250L * (3 + random.nextInt(6))));
       // From a bandwidth that heartbeats alone saturate to one that a modest load saturates.
-      case StandardFault.BANDWIDTH -> LinkState.narrow(4_000L * (1 + random.nextInt(16)));
+      case StandardFault.BANDWIDTH -> new Throttle(4_000L * (1 + random.nextInt(16)));
       case StandardFault.SLICE ->
-          LinkState.sliced(32 << random.nextInt(4), Duration.ofMillis(1L + random.nextInt(10)));
+          new Fragment(32 << random.nextInt(4), Duration.ofMillis(1L + random.nextInt(10)));
       // From the latency of a busy disk to that of a failing one.
       case StandardFault.DISK ->
-          LinkState.slow(Duration.ofMillis(20L << random.nextInt(7)), Duration.ZERO);
+          new DegradeDisk((DiskShape) variant, Duration.ofMillis(20L << random.nextInt(7)));
       // Long enough to exceed the timeouts and leases that applications commonly use.
       case StandardFault.SLOW_CALL ->
-          LinkState.slow(Duration.ofMillis(200L << random.nextInt(6)), Duration.ZERO);
-      case StandardFault.PARTITION,
-          StandardFault.LOST_REPLY,
-          StandardFault.FAILED_CALL,
-          StandardFault.CALL_CRASH,
-          StandardFault.KILL,
-          StandardFault.PAUSE,
-          StandardFault.DISCONNECT,
-          StandardFault.CLOCK,
-          StandardFault.MEMBER,
-          StandardFault.UPGRADE,
-          StandardFault.CORRUPT,
-          StandardFault.FAILPOINT ->
-          LinkState.HEALTHY;
-      case CustomFault unused -> LinkState.HEALTHY;
+          new HitCall(kind, 1, Duration.ofMillis(200L << random.nextInt(6)));
+      case StandardFault.LOST_REPLY, StandardFault.FAILED_CALL, StandardFault.CALL_CRASH ->
+          new HitCall(kind, 1, Duration.ZERO);
+      case StandardFault.CLOCK -> new SkewClock((ClockShape) variant, clock());
+      default -> FaultAction.of(kind, variant);
     };
   }
 

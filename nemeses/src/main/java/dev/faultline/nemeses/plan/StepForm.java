@@ -9,10 +9,22 @@ import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.SitePattern;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction;
+import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
+import dev.faultline.nemeses.fault.FaultAction.DegradeDisk;
+import dev.faultline.nemeses.fault.FaultAction.Delay;
+import dev.faultline.nemeses.fault.FaultAction.DropPackets;
+import dev.faultline.nemeses.fault.FaultAction.Fragment;
+import dev.faultline.nemeses.fault.FaultAction.HitCall;
+import dev.faultline.nemeses.fault.FaultAction.Reset;
+import dev.faultline.nemeses.fault.FaultAction.SkewClock;
+import dev.faultline.nemeses.fault.FaultAction.Throttle;
 import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.Variant;
+import dev.faultline.nemeses.fault.Variant.ClockShape;
+import dev.faultline.nemeses.fault.Variant.DiskShape;
 import dev.faultline.nemeses.fault.Variant.FailpointShape;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +76,7 @@ record StepForm(
       case Trigger.At(Duration since) -> at = HumanDuration.format(since);
       case Trigger.After(Trigger.Event event, Duration delay) -> after = form(event, delay);
     }
-    LinkState links = fault.state();
+    LinkState links = fault.action().linkState();
     ClockState clocks = fault.clock();
     Failpoint failpoint = fault.failpoint();
     return new StepForm(
@@ -75,7 +87,7 @@ record StepForm(
         step.until().map(EndCondition::toString).orElse(null),
         fault.name(),
         fault.nodes().isEmpty() ? null : fault.nodes(),
-        text(links.latency()),
+        text(latencyOf(fault.action())),
         text(links.jitter()),
         links.stallProbability() == 0 ? null : links.stallProbability(),
         text(links.stall()),
@@ -86,7 +98,7 @@ record StepForm(
         clocks.ahead().isNegative() ? "-" + text(clocks.ahead().negated()) : text(clocks.ahead()),
         text(clocks.period()),
         clocks.rate() == 1 ? null : clocks.rate(),
-        fault.exchange() == 0 ? null : fault.exchange(),
+        fault.action() instanceof HitCall hit ? hit.exchange() : null,
         failpoint == null ? null : failpoint.timing().word(),
         failpoint == null ? null : failpoint.site().toString(),
         failpoint == null || failpoint.call() == 1 ? null : failpoint.call(),
@@ -142,21 +154,43 @@ record StepForm(
         spec.kind().isCallFault() && exchange == null
             ? new CustomFault(spec.kind().word())
             : spec.kind();
-    int number = Objects.requireNonNullElse(exchange, 0);
     Fault restored =
-        new Fault(
-            kind,
-            variant.get(),
-            named,
-            links(),
-            clocks(),
-            spec.target(),
-            number,
-            failpoint(variant.get(), where));
-    same("exchange", number, restored.exchange(), spec);
-    rejectForeign(links(), restored.state(), spec);
+        new Fault(action(kind, variant.get(), where), variant.get(), named, spec.target());
+    rejectForeign(restored.action(), spec);
     rejectForeign(clocks(), restored.clock(), spec);
     return restored;
+  }
+
+  private FaultAction action(FaultKind kind, Variant variant, String where) {
+    Failpoint failpoint = failpoint(variant, where);
+    if (failpoint != null) {
+      return new ArmFailpoint(failpoint);
+    }
+    if (kind.isCallFault()) {
+      return new HitCall(kind, Objects.requireNonNull(exchange), duration(latency));
+    }
+    LinkState links = links();
+    return switch (kind) {
+      case StandardFault.SLOW -> new Delay(links.latency(), links.jitter());
+      case StandardFault.LOSSY ->
+          new DropPackets(links.stallProbability(), links.stall(), links.resetEvery());
+      case StandardFault.RESET -> new Reset(links.resetEvery());
+      case StandardFault.BANDWIDTH -> new Throttle(links.bytesPerSecond());
+      case StandardFault.SLICE -> new Fragment(links.pieceBytes(), links.pieceDelay());
+      case StandardFault.CLOCK -> new SkewClock((ClockShape) variant, clocks());
+      case StandardFault.DISK -> new DegradeDisk((DiskShape) variant, duration(latency));
+      default -> FaultAction.of(kind, variant);
+    };
+  }
+
+  /** Returns the value of the key {@code latency}, which three actions share. */
+  private static Duration latencyOf(FaultAction action) {
+    return switch (action) {
+      case Delay delay -> delay.latency();
+      case DegradeDisk disk -> disk.syncDelay();
+      case HitCall hit -> hit.delay();
+      default -> Duration.ZERO;
+    };
   }
 
   private @Nullable Failpoint failpoint(Variant variant, String where) {
@@ -215,8 +249,15 @@ record StepForm(
     same("rate", written.rate(), taken.rate(), spec);
   }
 
-  private static void rejectForeign(LinkState written, LinkState taken, FaultSpec spec) {
-    same("latency", written.latency(), taken.latency(), spec);
+  private void rejectForeign(FaultAction action, FaultSpec spec) {
+    LinkState written = links();
+    LinkState taken = action.linkState();
+    same(
+        "exchange",
+        Objects.requireNonNullElse(exchange, 0),
+        action instanceof HitCall hit ? hit.exchange() : 0,
+        spec);
+    same("latency", written.latency(), latencyOf(action), spec);
     same("jitter", written.jitter(), taken.jitter(), spec);
     same("stallProbability", written.stallProbability(), taken.stallProbability(), spec);
     same("stall", written.stall(), taken.stall(), spec);

@@ -10,6 +10,8 @@ import dev.faultline.nemeses.ClockState;
 import dev.faultline.nemeses.Link;
 import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.NodeCondition;
+import dev.faultline.nemeses.fault.FaultAction.Delay;
+import dev.faultline.nemeses.fault.FaultAction.SkewClock;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.Target;
 import java.time.Duration;
@@ -49,11 +51,7 @@ class ActiveFaultsTest {
     return active(
         id,
         new Fault(
-            StandardFault.SLOW,
-            Target.ALL,
-            List.of(),
-            LinkState.slow(Duration.ofMillis(millis), Duration.ofMillis(1)),
-            ClockState.RIGHT));
+            new Delay(Duration.ofMillis(millis), Duration.ofMillis(1)), Target.ALL, List.of(), ""));
   }
 
   @Test
@@ -192,7 +190,6 @@ class ActiveFaultsTest {
   }
 
   private static ActiveFault clock(String id, ClockShape shape, ClockState state) {
-    return active(
-        id, new Fault(StandardFault.CLOCK, shape, List.of("n1"), LinkState.HEALTHY, state));
+    return active(id, new Fault(new SkewClock(shape, state), shape, List.of("n1"), ""));
   }
 }

@@ -7,14 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.ClockState;
-import dev.faultline.nemeses.LinkState;
 import dev.faultline.nemeses.PlanException;
 import dev.faultline.nemeses.fault.CustomFault;
 import dev.faultline.nemeses.fault.Fault;
+import dev.faultline.nemeses.fault.FaultAction.Fragment;
+import dev.faultline.nemeses.fault.FaultAction.SkewClock;
+import dev.faultline.nemeses.fault.FaultAction.Throttle;
 import dev.faultline.nemeses.fault.FaultSpec;
 import dev.faultline.nemeses.fault.OfferedFault;
 import dev.faultline.nemeses.fault.Reach;
-import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.fault.Variant.ClockShape;
 import dev.faultline.nemeses.fault.Variant.Target;
@@ -124,31 +125,21 @@ class PlanJsonTest {
     assertThat(plan.steps().subList(2, 7))
         .extracting(FaultStep::fault)
         .containsExactly(
-            new Fault(
-                StandardFault.BANDWIDTH,
-                Target.ONE,
-                List.of("n2"),
-                LinkState.narrow(16_000),
-                ClockState.RIGHT),
-            new Fault(
-                StandardFault.SLICE,
-                Target.LEADER,
-                List.of(),
-                LinkState.sliced(64, Duration.ofMillis(2)),
-                ClockState.RIGHT),
+            new Fault(new Throttle(16_000), Target.ONE, List.of("n2"), ""),
+            new Fault(new Fragment(64, Duration.ofMillis(2)), Target.LEADER, List.of(), ""),
             new Fault(DISCONNECT, Target.ONE, List.of("n4")),
             new Fault(
-                StandardFault.CLOCK,
+                new SkewClock(
+                    ClockShape.JUMP,
+                    ClockState.jumping(Duration.ofSeconds(-90), Duration.ofMillis(50))),
                 ClockShape.JUMP,
                 List.of("n4", "n1"),
-                LinkState.HEALTHY,
-                ClockState.jumping(Duration.ofSeconds(-90), Duration.ofMillis(50))),
+                ""),
             new Fault(
-                StandardFault.CLOCK,
+                new SkewClock(ClockShape.RATE, ClockState.going(1.5)),
                 ClockShape.RATE,
                 List.of("n1"),
-                LinkState.HEALTHY,
-                ClockState.going(1.5)));
+                ""));
   }
 
   @Test
