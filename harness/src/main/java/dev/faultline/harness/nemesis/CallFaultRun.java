@@ -45,10 +45,10 @@ final class CallFaultRun extends Step {
   /** The kill of the caller, once a crash has hit. */
   private @Nullable ActiveFault kill;
 
-  CallFaultRun(FaultStep step, CallFault call, PlanRunner runner) {
-    super(step, runner);
+  CallFaultRun(FaultStep step, CallFault call, StepContext context) {
+    super(step, context);
     this.call = call;
-    this.targets = new TargetLookup(step, runner, (fault, unused) -> arm(fault), this::skip);
+    this.targets = new TargetLookup(step, context, (fault, unused) -> arm(fault), this::skip);
   }
 
   @Override
@@ -62,19 +62,20 @@ final class CallFaultRun extends Step {
   private void arm(ActiveFault fault) {
     state = State.ARMED;
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, "");
-    runner.log.started(record);
+    context.log.started(record);
     trap =
-        runner
+        context
+            .access
             .cluster
             .calls()
             .orElseThrow()
-            .arm(call, fault.links().keySet(), () -> runner.loop.post(this::onHit));
+            .arm(call, fault.links().keySet(), () -> context.access.loop.post(this::onHit));
     setTimer(step.duration(), this::timeIsUp);
-    runner.observed(new Trigger.FaultStarted(step.id()));
+    context.triggers.observed(new Trigger.FaultStarted(step.id()));
   }
 
   private void timeIsUp() {
-    if (state == State.ARMED && !overtime && !runner.seen.contains(step.fault().kind())) {
+    if (state == State.ARMED && !overtime && !context.seen.contains(step.fault().kind())) {
       overtime = true;
       setTimer(step.duration(), this::timeIsUp);
     } else {
@@ -101,7 +102,7 @@ final class CallFaultRun extends Step {
     kill =
         new ActiveFault(
             step.id(), new Fault(StandardFault.KILL, Target.ONE, caller), caller, Map.of(), false);
-    runner.reconciler.add(
+    context.reconciler.add(
         kill,
         settled -> {
           reportInjectionErrors(settled);
@@ -132,8 +133,8 @@ final class CallFaultRun extends Step {
             kill == null ? List.of(caller, callee) : List.of(caller),
             Effect.EFFECTIVE,
             what + (hit.request().isEmpty() ? "" : " (request: " + hit.request() + ")"));
-    runner.seen.add(step.fault().kind());
-    runner.log.placed(step.id());
+    context.seen.add(step.fault().kind());
+    context.log.placed(step.id());
   }
 
   private void remove() {
@@ -153,24 +154,24 @@ final class CallFaultRun extends Step {
       }
     }
     state = State.HEALING;
-    runner.log.removing(step.id());
+    context.log.removing(step.id());
     ActiveFault killed = kill;
     if (killed == null) {
       reportStopped();
       endAfterHealCheck(List.of());
       return;
     }
-    runner.reconciler.remove(
+    context.reconciler.remove(
         killed,
         settled -> {
           reportRemovalErrors(settled);
           reportStopped();
           new HealCheck(
-                  runner,
+                  context,
                   List.of(),
                   killed.targets(),
                   List.of(),
-                  PlanRunner.HEALED_WITHIN,
+                  ClusterAccess.HEALED_WITHIN,
                   this::endAfterHealCheck)
               .look();
         });

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class ClusterReconciler {
 
   private final Cluster cluster;
-  private final PlanRunner runner;
+  private final ClusterAccess access;
   private final List<Node> nodes;
   private final Reconciler<Map<Link, LinkState>> links;
 
@@ -42,13 +43,11 @@ final class ClusterReconciler {
 
   private ActiveFaults faults = ActiveFaults.NONE;
 
-  ClusterReconciler(PlanRunner runner) {
-    this.runner = runner;
-    this.cluster = runner.cluster;
+  ClusterReconciler(ClusterAccess access, Function<String, NodeActuator> actuators) {
+    this.access = access;
+    this.cluster = access.cluster;
     this.nodes =
-        cluster.nodes().stream()
-            .map(name -> new Node(name, new NodeActuator(name, runner)))
-            .toList();
+        cluster.nodes().stream().map(name -> new Node(name, actuators.apply(name))).toList();
     this.links =
         new Reconciler<>(
             Map.of(),
@@ -166,14 +165,14 @@ final class ClusterReconciler {
                     (where, done) ->
                         act(
                             fault.word(),
-                            PlanRunner.APPLIED_WITHIN,
-                            () -> runner.customFaults.apply(fault, where),
+                            ClusterAccess.APPLIED_WITHIN,
+                            () -> access.customFaults.apply(fault, where),
                             done)))
         .want(
             faults.nodesOf(fault),
             settled -> {
               boolean mayCrashNodes =
-                  runner.customFaults.offer(fault).filter(OfferedFault::mayCrashNodes).isPresent();
+                  access.customFaults.offer(fault).filter(OfferedFault::mayCrashNodes).isPresent();
               gather(
                   touched.stream()
                       .filter(unused -> mayCrashNodes)
@@ -239,7 +238,7 @@ final class ClusterReconciler {
   }
 
   private <T> void act(String failure, Supplier<CompletionStage<T>> call, Consumer<Settled> then) {
-    act(failure, PlanRunner.DONE_WITHIN, call, then);
+    act(failure, ClusterAccess.DONE_WITHIN, call, then);
   }
 
   private <T> void act(
@@ -247,7 +246,7 @@ final class ClusterReconciler {
       Duration deadline,
       Supplier<CompletionStage<T>> call,
       Consumer<Settled> then) {
-    runner.call(
+    access.call(
         call,
         deadline,
         (value, error) ->

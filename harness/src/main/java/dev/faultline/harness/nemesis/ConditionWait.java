@@ -12,18 +12,19 @@ final class ConditionWait {
 
   private final EndCondition condition;
   private final List<String> targets;
-  private final PlanRunner runner;
+  private final StepContext context;
   private final Runnable whenMet;
   private final long writesBefore;
   private boolean isMet;
   private boolean isStopped;
 
-  ConditionWait(EndCondition condition, List<String> targets, PlanRunner runner, Runnable whenMet) {
+  ConditionWait(
+      EndCondition condition, List<String> targets, StepContext context, Runnable whenMet) {
     this.condition = condition;
     this.targets = targets;
-    this.runner = runner;
+    this.context = context;
     this.whenMet = whenMet;
-    this.writesBefore = runner.acknowledgedWrites;
+    this.writesBefore = context.acknowledgedWrites;
   }
 
   void poll() {
@@ -33,7 +34,7 @@ final class ConditionWait {
     switch (condition) {
       case EndCondition.Writes(int count) -> proceed(writes() >= count);
       case EndCondition.OtherLeader unused ->
-          runner.leaders.find(
+          context.leaders.find(
               leader -> proceed(leader != null && !targets.contains(leader.node())));
     }
   }
@@ -43,12 +44,12 @@ final class ConditionWait {
       isMet = true;
       whenMet.run();
     } else {
-      runner.loop.after(INTERVAL.toNanos(), this::poll);
+      context.access.loop.after(INTERVAL.toNanos(), this::poll);
     }
   }
 
   private long writes() {
-    return runner.acknowledgedWrites - writesBefore;
+    return context.acknowledgedWrites - writesBefore;
   }
 
   long missingWrites() {

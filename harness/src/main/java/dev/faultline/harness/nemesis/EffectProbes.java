@@ -65,7 +65,7 @@ final class EffectProbes {
   }
 
   private final ActiveFault fault;
-  private final PlanRunner runner;
+  private final StepContext context;
   private final Duration duration;
   private final Duration patience;
   private final Duration gap;
@@ -80,16 +80,16 @@ final class EffectProbes {
    * @param duration how long the fault lasts
    * @param gap the interval between rounds of probes
    */
-  EffectProbes(ActiveFault fault, Duration duration, Duration gap, PlanRunner runner) {
+  EffectProbes(ActiveFault fault, Duration duration, Duration gap, StepContext context) {
     this.fault = fault;
-    this.runner = runner;
+    this.context = context;
     this.duration = duration;
     this.gap = gap;
     this.clocks = new ClockComparison(fault.fault().clock());
     // Even a short fault must leave time for two probes to time out.
     this.patience =
         Comparators.max(
-            MIN_PATIENCE, Comparators.min(duration.dividedBy(4), PlanRunner.ANSWERED_WITHIN));
+            MIN_PATIENCE, Comparators.min(duration.dividedBy(4), ClusterAccess.ANSWERED_WITHIN));
   }
 
   /** Returns the distinct reasons why affected nodes or links could not be probed. */
@@ -104,7 +104,7 @@ final class EffectProbes {
 
   /** Returns the probes that are currently meaningful, keyed by the name of their link or node. */
   Map<String, Probe<?>> now() {
-    Visibility visibility = new Visibility(runner, fault.id());
+    Visibility visibility = new Visibility(context, fault.id());
     Map<String, Probe<?>> probes = new LinkedHashMap<>();
     switch (fault.fault().action().symptom()) {
       case Symptom.Silence unused -> silence(visibility, probes);
@@ -122,7 +122,8 @@ final class EffectProbes {
           ofTargets(probes, visibility::showsDisk, node -> disk(node, disk));
       case Symptom.Own(CustomFault custom) -> {
         boolean isOfAll =
-            runner
+            context
+                .access
                 .customFaults
                 .offer(custom)
                 .filter(offer -> offer.reach() == Reach.CLUSTER)
@@ -133,11 +134,12 @@ final class EffectProbes {
       }
       case Symptom.Absence unused -> {
         silence(visibility, probes);
-        if (fault.targets().stream().allMatch(runner::reportsStatus) && leavesTimeFor(patience)) {
+        if (fault.targets().stream().allMatch(context.access::reportsStatus)
+            && leavesTimeFor(patience)) {
           ofTargets(
               probes,
               visibility::showsAbsence,
-              node -> silence(node, patience, () -> runner.cluster.status(node)));
+              node -> silence(node, patience, () -> context.access.cluster.status(node)));
         }
       }
     }
@@ -164,11 +166,12 @@ final class EffectProbes {
 
   private void silence(Visibility visibility, Map<String, Probe<?>> probes) {
     for (Link link :
-        visible(fault.observedLinks(runner.cluster.nodes()), visibility::showsSilence)) {
+        visible(fault.observedLinks(context.access.cluster.nodes()), visibility::showsSilence)) {
       Duration deadline = patience.plus(visibility.latenessByOthers(link));
       if (leavesTimeFor(deadline)) {
         probes.put(
-            link.toString(), silence(link.toString(), deadline, () -> runner.probe(link, 0)));
+            link.toString(),
+            silence(link.toString(), deadline, () -> context.access.probe(link, 0)));
       }
     }
   }
@@ -200,11 +203,13 @@ final class EffectProbes {
     long delays =
         delay.payloadBytes() > 0
             ? 1
-            : runner.cluster.probePath(link).stream().filter(fault.links()::containsKey).count();
+            : context.access.cluster.probePath(link).stream()
+                .filter(fault.links()::containsKey)
+                .count();
     Duration least = delay.least().multipliedBy(delays);
     return new Probe<>(
-        () -> runner.probe(link, delay.payloadBytes()),
-        PlanRunner.ANSWERED_WITHIN.plus(least.multipliedBy(6)),
+        () -> context.access.probe(link, delay.payloadBytes()),
+        ClusterAccess.ANSWERED_WITHIN.plus(least.multipliedBy(6)),
         (roundTrip, unused) ->
             roundTrip == null
                 ? null
@@ -216,10 +221,10 @@ final class EffectProbes {
   /** Returns a probe that looks for a failure, or for a stall if the fault stalls streams. */
   private Probe<Long> disturbance(Link link, Duration stall) {
     // A node that is still starting refuses connections even over a healthy link.
-    boolean failureCounts = !runner.unheard.contains(link.to());
+    boolean failureCounts = !context.access.unheard.contains(link.to());
     return new Probe<>(
-        () -> runner.probe(link, 0),
-        PlanRunner.ANSWERED_WITHIN.plus(stall),
+        () -> context.access.probe(link, 0),
+        ClusterAccess.ANSWERED_WITHIN.plus(stall),
         (roundTrip, unused) -> {
           if (roundTrip == null) {
             return failureCounts ? "" : null;
@@ -236,8 +241,8 @@ final class EffectProbes {
 
   private Probe<CustomFaults.Sight> custom(CustomFault custom, String node) {
     return new Probe<>(
-        () -> runner.customFaults.look(custom, node),
-        PlanRunner.APPLIED_WITHIN,
+        () -> context.access.customFaults.look(custom, node),
+        ClusterAccess.APPLIED_WITHIN,
         (sight, unused) -> {
           if (sight == null) {
             return null;
@@ -252,8 +257,8 @@ final class EffectProbes {
   /** Returns a probe of a node's clocks. No response is inconclusive. */
   private Probe<ClockReading> clock(String node) {
     return new Probe<>(
-        () -> runner.cluster.readClock(node),
-        PlanRunner.ANSWERED_WITHIN,
+        () -> context.access.cluster.readClock(node),
+        ClusterAccess.ANSWERED_WITHIN,
         (reading, unused) ->
             reading == null ? null : clocks.contradiction(node, reading).orElse(""));
   }
@@ -264,8 +269,8 @@ final class EffectProbes {
    */
   private Probe<DiskState> disk(String node, DiskState meant) {
     return new Probe<>(
-        () -> runner.cluster.tryDisk(node),
-        PlanRunner.ANSWERED_WITHIN.plus(meant.syncDelay().multipliedBy(4)),
+        () -> context.access.cluster.tryDisk(node),
+        ClusterAccess.ANSWERED_WITHIN.plus(meant.syncDelay().multipliedBy(4)),
         (seen, unused) ->
             seen == null
                 ? null
@@ -279,8 +284,8 @@ final class EffectProbes {
 
   private Probe<NodeCondition> condition(String node, NodeCondition expected) {
     return new Probe<>(
-        () -> runner.cluster.condition(node),
-        PlanRunner.ANSWERED_WITHIN,
+        () -> context.access.cluster.condition(node),
+        ClusterAccess.ANSWERED_WITHIN,
         (condition, error) ->
             condition == expected
                 ? ""

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class Evidence {
 
   private final ActiveFault fault;
-  private final PlanRunner runner;
+  private final StepContext context;
   private final EffectProbes effects;
   private final AffectedMessages messages;
   private final Duration gap;
@@ -59,13 +59,13 @@ final class Evidence {
    * @param duration how long the fault lasts
    * @param found called once the fault has been confirmed
    */
-  Evidence(ActiveFault fault, Duration duration, PlanRunner runner, Consumer<Evidence> found) {
+  Evidence(ActiveFault fault, Duration duration, StepContext context, Consumer<Evidence> found) {
     this.fault = fault;
-    this.runner = runner;
+    this.context = context;
     this.found = found;
-    this.messages = new AffectedMessages(fault, runner.cluster);
-    this.gap = Comparators.min(duration.dividedBy(10), PlanRunner.LOOK_EVERY);
-    this.effects = new EffectProbes(fault, duration, gap, runner);
+    this.messages = new AffectedMessages(fault, context.access.cluster);
+    this.gap = Comparators.min(duration.dividedBy(10), ClusterAccess.LOOK_EVERY);
+    this.effects = new EffectProbes(fault, duration, gap, context);
   }
 
   /** Sends a round of probes, and schedules further rounds until the fault is confirmed. */
@@ -82,14 +82,14 @@ final class Evidence {
     probes.keySet().removeAll(proven);
     probes.keySet().removeAll(open);
     probes.forEach(this::ask);
-    nextRound = runner.loop.after(gap.toNanos(), this::look);
+    nextRound = context.access.loop.after(gap.toNanos(), this::look);
   }
 
   /** Probes one link or node. At most one probe per subject is outstanding. */
   private <A> void ask(String subject, Probe<A> probe) {
     open.add(subject);
     asked++;
-    runner.call(
+    context.access.call(
         probe.question(),
         probe.deadline(),
         (answer, error) -> {

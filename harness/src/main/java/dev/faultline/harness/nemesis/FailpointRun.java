@@ -36,8 +36,8 @@ final class FailpointRun extends Step {
   /** The fault that keeps the node down, or null if the node needs no restart. */
   private @Nullable ActiveFault kill;
 
-  FailpointRun(FaultStep step, Failpoint failpoint, PlanRunner runner) {
-    super(step, runner);
+  FailpointRun(FaultStep step, Failpoint failpoint, StepContext context) {
+    super(step, context);
     this.failpoint = failpoint;
   }
 
@@ -45,8 +45,9 @@ final class FailpointRun extends Step {
   void strike() {
     if (state == State.WAITING) {
       state = State.ARMED;
-      List<String> targets = step.fault().resolve(step.id(), runner.roles, null).targets();
-      var unused = runner.cluster.arm(step.id(), failpoint, targets).thenAccept(this::onHit);
+      List<String> targets = step.fault().resolve(step.id(), context.access.roles, null).targets();
+      var unused =
+          context.access.cluster.arm(step.id(), failpoint, targets).thenAccept(this::onHit);
     }
   }
 
@@ -58,19 +59,21 @@ final class FailpointRun extends Step {
     List<String> node = List.of(hit.node());
     Fault fault = Fault.of(failpoint.at(hit.site()), node);
     String stack = "in " + String.join(", called by ", hit.stack());
-    runner.log.started(new FaultRecord(step.id(), fault, node, Effect.PENDING, ""));
-    runner.log.placed(step.id());
+    context.log.started(new FaultRecord(step.id(), fault, node, Effect.PENDING, ""));
+    context.log.placed(step.id());
     record = new FaultRecord(step.id(), fault, node, Effect.EFFECTIVE, stack);
     if (failpoint.needsRestart()) {
-      kill = new Fault(StandardFault.KILL, Target.ONE, node).resolve(step.id(), runner.roles, null);
-      runner.reconciler.add(
+      kill =
+          new Fault(StandardFault.KILL, Target.ONE, node)
+              .resolve(step.id(), context.access.roles, null);
+      context.reconciler.add(
           failpoint.action() == Failpoint.Action.ERROR
-              ? fault.resolve(step.id(), runner.roles, null).mayCrashTargets(true)
+              ? fault.resolve(step.id(), context.access.roles, null).mayCrashTargets(true)
               : kill,
           this::reportErrors);
     }
-    runner.schedule(step.duration(), this::heal);
-    runner.observed(new Trigger.FaultStarted(step.id()));
+    context.schedule(step.duration(), this::heal);
+    context.triggers.observed(new Trigger.FaultStarted(step.id()));
   }
 
   private void heal() {
@@ -78,14 +81,14 @@ final class FailpointRun extends Step {
       return;
     }
     state = State.HEALING;
-    runner.log.removing(step.id());
-    runner.cluster.disarm(step.id());
+    context.log.removing(step.id());
+    context.access.cluster.disarm(step.id());
     ActiveFault down = kill;
     if (down == null) {
       healed(Settled.WELL);
     } else {
-      runner.reconciler.add(down, this::reportErrors);
-      runner.reconciler.remove(down, this::healed);
+      context.reconciler.add(down, this::reportErrors);
+      context.reconciler.remove(down, this::healed);
     }
   }
 
@@ -100,12 +103,12 @@ final class FailpointRun extends Step {
     switch (state) {
       case WAITING -> abortBeforeStart();
       case ARMED -> {
-        runner.cluster.disarm(step.id());
+        context.access.cluster.disarm(step.id());
         record =
             record.with(
                 failpoint.isOptional() ? Effect.SKIPPED : Effect.INEFFECTIVE,
                 "no node made the call");
-        runner.log.stopped(record);
+        context.log.stopped(record);
         end();
       }
       case ACTIVE -> heal();

@@ -25,7 +25,7 @@ final class HealCheck {
   private record Subject(
       String missing, Supplier<CompletionStage<Boolean>> isWell, Predicate<Visibility> isExcused) {}
 
-  private final PlanRunner runner;
+  private final StepContext context;
   private final Set<Subject> subjects = new LinkedHashSet<>();
   private final Set<Subject> open = new HashSet<>();
   private final Consumer<List<String>> then;
@@ -41,22 +41,22 @@ final class HealCheck {
    * @param then receives the remaining problems; empty if everything is healthy
    */
   HealCheck(
-      PlanRunner runner,
+      StepContext context,
       Collection<Link> links,
       Collection<String> nodes,
       Collection<String> cables,
       Duration patience,
       Consumer<List<String>> then) {
-    this.runner = runner;
+    this.context = context;
     this.then = then;
-    this.deadlineNanos = runner.loop.nowNanos() + patience.toNanos();
-    Cluster cluster = runner.cluster;
-    Set<String> exited = runner.exited;
+    this.deadlineNanos = context.access.loop.nowNanos() + patience.toNanos();
+    Cluster cluster = context.access.cluster;
+    Set<String> exited = context.nodes.exited;
     for (Link link : new TreeSet<>(links)) {
       subjects.add(
           new Subject(
               link + " does not answer",
-              () -> runner.probe(link, 0).thenApply(unused -> true),
+              () -> context.access.probe(link, 0).thenApply(unused -> true),
               visibility ->
                   !visibility.isLeftAlone(link)
                       || exited.contains(link.from())
@@ -69,32 +69,33 @@ final class HealCheck {
               () -> cluster.condition(node).thenApply(NodeCondition.RUNNING::equals),
               visibility -> exited.contains(node) || !visibility.runs(node)));
     }
-    for (String node : new TreeSet<>(cables).stream().filter(runner::reportsStatus).toList()) {
+    for (String node :
+        new TreeSet<>(cables).stream().filter(context.access::reportsStatus).toList()) {
       subjects.add(
           new Subject(
               node + " does not say how it stands",
               () -> cluster.status(node).thenApply(unused -> true),
-              unused -> exited.contains(node) || !runner.reconciler.faults().answers(node)));
+              unused -> exited.contains(node) || !context.reconciler.faults().answers(node)));
     }
   }
 
   void look() {
-    Visibility visibility = new Visibility(runner, "");
+    Visibility visibility = new Visibility(context, "");
     subjects.removeIf(subject -> subject.isExcused().test(visibility));
-    if (subjects.isEmpty() || runner.loop.nowNanos() >= deadlineNanos) {
+    if (subjects.isEmpty() || context.access.loop.nowNanos() >= deadlineNanos) {
       finish();
     }
     if (over) {
       return;
     }
     List.copyOf(subjects).stream().filter(open::add).forEach(this::ask);
-    runner.loop.after(PlanRunner.LOOK_EVERY.toNanos(), this::look);
+    context.access.loop.after(ClusterAccess.LOOK_EVERY.toNanos(), this::look);
   }
 
   private void ask(Subject subject) {
-    runner.call(
+    context.access.call(
         subject.isWell(),
-        PlanRunner.ANSWERED_WITHIN,
+        ClusterAccess.ANSWERED_WITHIN,
         (isWell, unused) -> {
           open.remove(subject);
           if (isWell != null && isWell) {

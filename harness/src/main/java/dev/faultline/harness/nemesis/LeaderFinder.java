@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
  * is returned as soon as a majority has responded and none of them reports a later term. Otherwise
  * a paused node would delay a fault that should start milliseconds after an election.
  */
-record LeaderFinder(PlanRunner runner) {
+record LeaderFinder(ClusterAccess access) {
 
   /** Finds the leader of the nodes that get clients. */
   void find(Consumer<@Nullable NodeStatus> then) {
-    find(runner.roles.clientNodes(), then);
+    find(access.roles.clientNodes(), then);
   }
 
   void find(List<String> among, Consumer<@Nullable NodeStatus> then) {
-    Cluster cluster = runner.cluster;
+    Cluster cluster = access.cluster;
     Poll poll = new Poll(among.size(), then);
     for (String node : among) {
-      runner.call(
+      access.call(
           () -> cluster.status(node),
-          PlanRunner.ANSWERED_WITHIN,
+          ClusterAccess.ANSWERED_WITHIN,
           (status, unused) -> poll.answered(status));
     }
   }

@@ -36,23 +36,45 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     }
   }
 
+  /** Receives the outcomes that matter to the rest of the plan. */
+  interface Listener {
+    void restarting(String node);
+
+    void restarted(String node);
+
+    void killFailed(String error);
+  }
+
   private static final String JOIN = "join";
   private static final String LEAVE = "leave";
   private static final String KILL = "kill";
 
   private final String node;
-  private final PlanRunner runner;
+  private final ClusterAccess access;
   private final Cluster cluster;
+  private final NodeStates states;
+  private final Listener listener;
+
+  /** Whether a node that a fault has crashed loses all of its data before it is restarted. */
+  private final boolean wipesOnRestart;
 
   private @Nullable NodeCondition known = NodeCondition.RUNNING;
 
   /** Whether the node was told to leave and has not rejoined since. */
   private boolean left;
 
-  NodeActuator(String node, PlanRunner runner) {
+  NodeActuator(
+      String node,
+      ClusterAccess access,
+      NodeStates states,
+      boolean wipesOnRestart,
+      Listener listener) {
     this.node = node;
-    this.runner = runner;
-    this.cluster = runner.cluster;
+    this.access = access;
+    this.cluster = access.cluster;
+    this.states = states;
+    this.wipesOnRestart = wipesOnRestart;
+    this.listener = listener;
   }
 
   void forget() {
@@ -65,16 +87,16 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
       perform(acts(NodeCondition.RUNNING, wanted), wanted, then);
       return;
     }
-    runner.call(
+    access.call(
         () -> cluster.condition(node),
-        PlanRunner.ANSWERED_WITHIN,
+        ClusterAccess.ANSWERED_WITHIN,
         (reported, unused) -> {
           NodeCondition observed =
-              reported == NodeCondition.EXITED && runner.restarts.mayRestart(node)
+              reported == NodeCondition.EXITED && states.mayRestart(node)
                   ? NodeCondition.DOWN
                   : reported;
           if (observed != null) {
-            runner.found.put(node, observed);
+            states.found.put(node, observed);
           }
           perform(acts(observed, wanted), wanted, then);
         });
@@ -82,7 +104,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
 
   private List<Act> acts(@Nullable NodeCondition observed, NodeCondition wanted) {
     if (observed == NodeCondition.EXITED) {
-      runner.exited(node);
+      states.exited(node);
       return List.of();
     }
     if (wanted == NodeCondition.ABSENT) {
@@ -103,12 +125,12 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
         new Act(
             "start",
             () -> {
-              runner.onRestart.accept(node);
-              return runner.wipesOnRestart && observed == NodeCondition.DOWN
+              listener.restarting(node);
+              return wipesOnRestart && observed == NodeCondition.DOWN
                   ? cluster.startEmpty(node)
                   : cluster.start(node);
             },
-            () -> runner.restarted(node));
+            () -> listener.restarted(node));
     return switch (wanted) {
       case DOWN, EXITED, ABSENT -> List.of(kill);
       case PAUSED -> observed == NodeCondition.DOWN ? List.of(start, pause) : List.of(pause);
@@ -129,8 +151,8 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
             () -> cluster.join(node),
             () -> {
               left = false;
-              runner.onRestart.accept(node);
-              runner.restarted(node);
+              listener.restarting(node);
+              listener.restarted(node);
             });
     // A node whose removal was refused may be down or paused by another fault.
     Act start = new Act("start", () -> cluster.start(node));
@@ -146,9 +168,9 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
       return;
     }
     Act act = acts.getFirst();
-    runner.call(
+    access.call(
         act.call(),
-        PlanRunner.DONE_WITHIN,
+        ClusterAccess.DONE_WITHIN,
         (unused, error) -> {
           if (error != null) {
             known = null;
@@ -166,7 +188,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     }
     String message = node + ": " + act.name() + " failed: " + StageFailure.words(error);
     if (act.name().equals(KILL)) {
-      runner.log.killFailed(message);
+      listener.killFailed(message);
     }
     return act.name().equals(JOIN) || act.name().equals(LEAVE)
         ? Settled.refused(message)

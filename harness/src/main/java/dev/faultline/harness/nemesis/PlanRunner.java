@@ -2,27 +2,20 @@ package dev.faultline.harness.nemesis;
 
 import dev.faultline.checkers.faults.FaultWindow.Effect;
 import dev.faultline.harness.loop.Scheduler;
-import dev.faultline.harness.loop.TimedCall;
-import dev.faultline.harness.loop.TimedCall.Answer;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
 import dev.faultline.nemeses.Failpoint;
 import dev.faultline.nemeses.Link;
-import dev.faultline.nemeses.NodeCondition;
-import dev.faultline.nemeses.Roles;
 import dev.faultline.nemeses.fault.ActiveFaults;
 import dev.faultline.nemeses.fault.FaultAction.ArmFailpoint;
 import dev.faultline.nemeses.fault.FaultAction.ChangeAndRestart;
 import dev.faultline.nemeses.fault.FaultAction.HitCall;
-import dev.faultline.nemeses.fault.FaultKind;
 import dev.faultline.nemeses.fault.SupportedFaults;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.Trigger;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -42,59 +34,20 @@ import java.util.stream.Stream;
  */
 public final class PlanRunner {
 
-  /** The deadline of every action on nodes and links. */
-  static final Duration DONE_WITHIN = Duration.ofSeconds(10);
-
-  /** The deadline of every query to a node, and of a probe over a healthy link. */
-  static final Duration ANSWERED_WITHIN = Duration.ofSeconds(1);
-
-  /**
-   * The deadline for starting or ending a custom fault, which takes several calls of up to ten
-   * seconds each.
-   */
-  static final Duration APPLIED_WITHIN = Duration.ofSeconds(40);
-
-  static final Duration HEALED_WITHIN = Duration.ofSeconds(10);
-  static final Duration LOOK_EVERY = Duration.ofMillis(200);
   private static final long EFFECT_LOOKED_FOR_EVERY = Duration.ofMillis(20).toNanos();
 
-  // Shared by all steps.
-  final Scheduler loop;
-  final Cluster cluster;
-  final Roles roles;
-  final CustomFaults customFaults;
-  final FaultLog log;
-  final LeaderFinder leaders;
-  final ClusterReconciler reconciler;
-  final Restarts restarts;
-
-  /** The fault kinds that have been observed to take effect at least once. */
-  final Set<FaultKind> seen = new HashSet<>();
-
-  /** The nodes that were found to have exited unexpectedly. */
-  final Set<String> exited = new HashSet<>();
-
-  /** The nodes that were restarted and have not answered a probe since. */
-  final Set<String> unheard = new HashSet<>();
-
-  /** The state in which each node was last observed before an action changed it. */
-  final Map<String, NodeCondition> found = new HashMap<>();
-
-  /** Whether a node that a fault has crashed loses all of its data before it is restarted. */
-  final boolean wipesOnRestart;
-
-  /** The number of client writes that the system has acknowledged so far. */
-  long acknowledgedWrites;
+  private final Scheduler loop;
+  private final Cluster cluster;
+  private final StepContext context;
+  private final Restarts restarts;
 
   private final FaultPlan plan;
   private final LeaderFinder.Watch watch;
   private final Map<String, Step> runs = new LinkedHashMap<>();
-  private final List<FaultStep> awaitingTrigger = new ArrayList<>();
-  private final PlanClock clock;
+
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActs = List.of();
 
-  Consumer<String> onRestart = node -> {};
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
   /** Creates a runner for a plan that has only built-in faults. */
@@ -121,20 +74,20 @@ public final class PlanRunner {
       FaultPlan plan,
       FaultLog log,
       RestartSettings settings) {
-    this.roles = cluster.roles();
+
     plan.check(
-        cluster.nodes(), new SupportedFaults(roles, cluster.capabilities(), customFaults.offers()));
+        cluster.nodes(),
+        new SupportedFaults(cluster.roles(), cluster.capabilities(), customFaults.offers()));
     this.loop = loop;
-    this.clock = new PlanClock(loop);
     this.cluster = cluster;
-    this.customFaults = customFaults;
     this.plan = plan;
-    this.log = log;
-    this.wipesOnRestart = settings.wipes();
-    this.restarts = new Restarts(this, settings);
-    this.leaders = new LeaderFinder(this);
-    this.reconciler = new ClusterReconciler(this);
-    this.watch = new LeaderFinder.Watch(loop, leaders, () -> observed(new Trigger.LeaderChanged()));
+    this.context =
+        new StepContext(
+            new ClusterAccess(loop, cluster, customFaults), log, settings, this::finishIfAllEnded);
+    this.restarts = new Restarts(context, settings);
+    this.watch =
+        new LeaderFinder.Watch(
+            loop, context.leaders, () -> context.triggers.observed(new Trigger.LeaderChanged()));
   }
 
   /** Returns the state of the plan's upgrade and corruptions. */
@@ -144,7 +97,7 @@ public final class PlanRunner {
 
   /** Sets the listener that is called on the loop with each node that is about to restart. */
   public void onRestart(Consumer<String> listener) {
-    onRestart = listener;
+    context.onRestart = listener;
   }
 
   /**
@@ -156,13 +109,7 @@ public final class PlanRunner {
   public CompletionStage<List<FaultRecord>> begin() {
     restarts.begin();
     for (FaultStep step : plan.steps()) {
-      runs.put(
-          step.id(),
-          step.fault().action() instanceof ChangeAndRestart ? restarts.create(step) : create(step));
-      switch (step.trigger()) {
-        case Trigger.At(Duration since) -> strikeAfter(step, since);
-        case Trigger.After unused -> awaitingTrigger.add(step);
-      }
+      add(step.fault().action() instanceof ChangeAndRestart ? restarts.create(step) : create(step));
     }
     if (plan.waitsForLeaderChange()) {
       watch.ask();
@@ -187,11 +134,16 @@ public final class PlanRunner {
     return known.minimalCompletionStage();
   }
 
+  private void add(Step run) {
+    runs.put(run.step.id(), run);
+    context.triggers.add(run.step.trigger(), run::strike);
+  }
+
   private Step create(FaultStep step) {
     return switch (step.fault().action()) {
-      case ArmFailpoint(Failpoint failpoint) -> new FailpointRun(step, failpoint, this);
-      case HitCall hit -> new CallFaultRun(step, hit.call(), this);
-      default -> new StepRun(step, this);
+      case ArmFailpoint(Failpoint failpoint) -> new FailpointRun(step, failpoint, context);
+      case HitCall hit -> new CallFaultRun(step, hit.call(), context);
+      default -> new StepRun(step, context);
     };
   }
 
@@ -206,12 +158,12 @@ public final class PlanRunner {
 
   /** Returns the faults that are active. Must be called on the loop. */
   public ActiveFaults activeFaults() {
-    return reconciler.faults();
+    return context.reconciler.faults();
   }
 
   /** Counts a client write that the system has acknowledged. Must be called on the loop. */
   public void writeAcknowledged() {
-    acknowledgedWrites++;
+    context.acknowledgedWrites++;
   }
 
   /** Returns how many more writes the active faults wait for. Must be called on the loop. */
@@ -262,10 +214,9 @@ public final class PlanRunner {
     }
 
     watch.stop();
-    clock.stop();
-    awaitingTrigger.clear();
+    context.clock.stop();
     runs.values().forEach(Step::abort);
-    reconciler.clear(settled -> checkEverything(settled.errors()));
+    context.reconciler.clear(settled -> checkEverything(settled.errors()));
   }
 
   /**
@@ -273,22 +224,24 @@ public final class PlanRunner {
    * then need no port that answers probes.
    */
   private List<Link> linksThatCanBreak() {
-    return cluster.capabilities().contains(Capability.CUT) ? roles.links() : List.of();
+    return cluster.capabilities().contains(Capability.CUT)
+        ? context.access.roles.links()
+        : List.of();
   }
 
   private void checkEverything(List<String> errors) {
     failedActs = List.copyOf(errors);
     new HealCheck(
-            this,
+            context,
             linksThatCanBreak(),
             cluster.nodes(),
             Set.of(),
-            HEALED_WITHIN,
+            ClusterAccess.HEALED_WITHIN,
             missing -> {
               List<String> troubles = new ArrayList<>(errors);
               troubles.addAll(missing);
-              exited.stream()
-                  .filter(node -> !restarts.mayRefuse(node))
+              context.nodes.exited.stream()
+                  .filter(node -> !context.nodes.mayRefuse(node))
                   .sorted()
                   .forEach(node -> troubles.add(node + " has exited"));
               List<CompletableFuture<List<String>>> waiters = List.copyOf(awaitingHeal);
@@ -298,16 +251,9 @@ public final class PlanRunner {
         .look();
   }
 
-  private void strikeAfter(FaultStep step, Duration delay) {
-    Step run = runs.get(step.id());
-    if (run != null) {
-      schedule(delay, () -> clock.inject(run::strike));
-    }
-  }
-
   /** Runs {@code task} after {@code delay}, unless all faults are healed first. */
   public void schedule(Duration delay, Runnable task) {
-    clock.after(delay.toNanos(), task);
+    context.schedule(delay, task);
   }
 
   /**
@@ -315,7 +261,7 @@ public final class PlanRunner {
    * due.
    */
   public void postponeWhile(BooleanSupplier condition, Duration max) {
-    clock.postponeWhile(condition, max);
+    context.clock.postponeWhile(condition, max);
   }
 
   /**
@@ -328,8 +274,7 @@ public final class PlanRunner {
 
   private void repeatFaults(Duration period, int round) {
     for (FaultStep step : plan.steps()) {
-      if (runs.get(step.id()) instanceof StepRun
-          && step.trigger() instanceof Trigger.At(Duration since)) {
+      if (runs.get(step.id()) instanceof StepRun && step.trigger() instanceof Trigger.At) {
         FaultStep copy =
             new FaultStep(
                 step.id() + "#" + round,
@@ -337,69 +282,15 @@ public final class PlanRunner {
                 step.duration(),
                 step.fault(),
                 step.until());
-        runs.put(copy.id(), create(copy));
-        strikeAfter(copy, since);
+        add(create(copy));
       }
     }
     schedule(period, () -> repeatFaults(period, round + 1));
   }
 
-  /** Schedules the steps that are triggered by {@code event}. */
-  void observed(Trigger.Event event) {
-    for (FaultStep step : List.copyOf(awaitingTrigger)) {
-      if (step.trigger() instanceof Trigger.After(Trigger.Event awaited, Duration delay)
-          && matches(awaited, event)) {
-        awaitingTrigger.remove(step);
-        strikeAfter(step, delay);
-      }
-    }
-  }
-
-  private static boolean matches(Trigger.Event awaited, Trigger.Event event) {
-    return awaited.equals(event)
-        || (awaited instanceof Trigger.NodeRestarted(var node)
-            && node == null
-            && event instanceof Trigger.NodeRestarted);
-  }
-
-  void finishIfAllEnded() {
+  private void finishIfAllEnded() {
     if (runs.values().stream().allMatch(Step::ended)) {
       finished.complete(records());
     }
-  }
-
-  void exited(String node) {
-    // The cluster reports a refusal itself, with its exit code.
-    if (!restarts.mayRefuse(node) && exited.add(node)) {
-      log.nodeExited(node);
-    }
-  }
-
-  void restarted(String node) {
-    unheard.add(node);
-    restarts.restarted(node);
-
-    observed(new Trigger.NodeRestarted(node));
-  }
-
-  boolean reportsStatus(String node) {
-    return roles.clientNodes().contains(node)
-        ? cluster.capabilities().contains(Capability.LEADER)
-        : roles.of(node).reportsLeader();
-  }
-
-  /** Calls the cluster with a deadline, and passes the outcome to {@code answer} on the loop. */
-  <T> void call(Supplier<CompletionStage<T>> call, Duration deadline, Answer<T> answer) {
-    TimedCall.begin(loop, deadline, "no answer within ", call, answer);
-  }
-
-  CompletionStage<Long> probe(Link link, int payloadBytes) {
-    return cluster
-        .probe(link, payloadBytes)
-        .whenComplete((roundTrip, unused) -> {
-          if (roundTrip != null) {
-            loop.post(() -> unheard.remove(link.to()));
-          }
-        });
   }
 }

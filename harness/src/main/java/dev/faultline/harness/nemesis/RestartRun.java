@@ -45,10 +45,11 @@ final class RestartRun extends Step {
   private State state = State.WAITING;
   private boolean aborted;
 
-  RestartRun(FaultStep step, PlanRunner runner, @Nullable FileCorruption corruption) {
-    super(step, runner);
-    this.restarts = runner.restarts;
-    this.fault = step.fault().resolve(step.id(), runner.roles, null);
+  RestartRun(
+      FaultStep step, StepContext context, Restarts restarts, @Nullable FileCorruption corruption) {
+    super(step, context);
+    this.restarts = restarts;
+    this.fault = step.fault().resolve(step.id(), context.access.roles, null);
     this.node = fault.targets().getFirst();
     this.corruption = corruption;
   }
@@ -80,17 +81,17 @@ final class RestartRun extends Step {
 
   /** Stops the node, unless it has exited or the upgrade has been called off. */
   void takeTurn() {
-    runner.call(
-        () -> runner.cluster.condition(node),
-        PlanRunner.ANSWERED_WITHIN,
+    context.access.call(
+        () -> context.access.cluster.condition(node),
+        ClusterAccess.ANSWERED_WITHIN,
         (condition, unused) -> {
           if (state != State.QUEUED) {
             return;
           }
           Optional<String> obstacle =
-              isUpgrade() ? restarts.obstacle(node, isForward()) : Optional.empty();
-          if (condition == NodeCondition.EXITED && !restarts.hasRefusedRollback(node)) {
-            runner.exited(node);
+              isUpgrade() ? context.nodes.obstacle(node, isForward()) : Optional.empty();
+          if (condition == NodeCondition.EXITED && !context.nodes.hasRefusedRollback(node)) {
+            context.nodes.exited(node);
             skip(fault.targets(), node + " has exited");
           } else if (obstacle.isPresent()) {
             skip(fault.targets(), obstacle.get());
@@ -108,29 +109,29 @@ final class RestartRun extends Step {
   private void stop(boolean gracefully) {
     state = State.STOPPING;
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, "");
-    runner.log.started(record);
-    if (!gracefully || runner.reconciler.faults().condition(node) != NodeCondition.RUNNING) {
+    context.log.started(record);
+    if (!gracefully || context.reconciler.faults().condition(node) != NodeCondition.RUNNING) {
       kill();
       return;
     }
-    long deadlineNanos = runner.loop.nowNanos() + SHUTDOWN_WITHIN.toNanos();
-    runner.reconciler.add(
+    long deadlineNanos = context.access.loop.nowNanos() + SHUTDOWN_WITHIN.toNanos();
+    context.reconciler.add(
         fault.mayCrashTargets(true),
         settled ->
-            runner.call(
-                () -> runner.cluster.terminate(node),
-                PlanRunner.DONE_WITHIN,
+            context.access.call(
+                () -> context.access.cluster.terminate(node),
+                ClusterAccess.DONE_WITHIN,
                 (unused, unused2) -> awaitShutdown(deadlineNanos)));
   }
 
   private void awaitShutdown(long deadlineNanos) {
-    runner.call(
-        () -> runner.cluster.condition(node),
-        PlanRunner.ANSWERED_WITHIN,
+    context.access.call(
+        () -> context.access.cluster.condition(node),
+        ClusterAccess.ANSWERED_WITHIN,
         (condition, unused) -> {
           if (condition == NodeCondition.DOWN || condition == NodeCondition.EXITED) {
             kill();
-          } else if (runner.loop.nowNanos() >= deadlineNanos) {
+          } else if (context.access.loop.nowNanos() >= deadlineNanos) {
             note(
                 Effect.PENDING,
                 "killed, because it did not shut down within "
@@ -138,7 +139,7 @@ final class RestartRun extends Step {
                     + " s");
             kill();
           } else if (state == State.STOPPING) {
-            runner.loop.after(POLL_EVERY.toNanos(), () -> awaitShutdown(deadlineNanos));
+            context.access.loop.after(POLL_EVERY.toNanos(), () -> awaitShutdown(deadlineNanos));
           }
         });
   }
@@ -147,7 +148,7 @@ final class RestartRun extends Step {
     if (state != State.STOPPING) {
       return;
     }
-    runner.reconciler.add(
+    context.reconciler.add(
         fault,
         settled -> {
           reportInjectionErrors(settled);
@@ -164,24 +165,24 @@ final class RestartRun extends Step {
     state = State.CHANGING;
     FileCorruption damaging = corruption;
     if (damaging == null) {
-      runner.call(
-          () -> runner.cluster.install(node, isForward()),
-          PlanRunner.APPLIED_WITHIN,
+      context.access.call(
+          () -> context.access.cluster.install(node, isForward()),
+          ClusterAccess.APPLIED_WITHIN,
           (unused, error) -> {
             if (error == null) {
-              restarts.installed(node, isForward());
+              context.nodes.installed(node, isForward());
               note(Effect.EFFECTIVE, "");
             }
             changed(error);
           });
       return;
     }
-    runner.call(
-        () -> runner.cluster.corrupt(node, damaging),
-        PlanRunner.APPLIED_WITHIN,
+    context.access.call(
+        () -> context.access.cluster.corrupt(node, damaging),
+        ClusterAccess.APPLIED_WITHIN,
         (damage, error) -> {
           if (damage != null && damage.isPresent()) {
-            restarts.damaged(node, damage.get());
+            context.nodes.damaged(node, damage.get());
             note(Effect.EFFECTIVE, damage.get().description());
           } else if (error == null) {
             boolean restores = step.fault().variant() == CorruptionShape.RESTORE;
@@ -197,13 +198,13 @@ final class RestartRun extends Step {
       // The node's data may be in any state now, so the system is not to blame for what follows.
       String failure = node + ": " + step.fault().name() + " failed: " + StageFailure.words(error);
       note(Effect.INEFFECTIVE, failure);
-      runner.log.killFailed(failure);
+      context.log.killFailed(failure);
     }
-    runner.observed(new Trigger.FaultStarted(step.id()));
+    context.triggers.observed(new Trigger.FaultStarted(step.id()));
     if (aborted) {
       start();
     } else {
-      runner.loop.after(step.duration().toNanos(), this::start);
+      context.access.loop.after(step.duration().toNanos(), this::start);
     }
   }
 
@@ -212,8 +213,8 @@ final class RestartRun extends Step {
       return;
     }
     state = State.STARTING;
-    runner.log.removing(step.id());
-    runner.reconciler.remove(
+    context.log.removing(step.id());
+    context.reconciler.remove(
         fault,
         settled -> {
           reportRemovalErrors(settled);
@@ -234,7 +235,7 @@ final class RestartRun extends Step {
       case STOPPING -> {
         note(Effect.SKIPPED, "cut short by the end of the main phase");
         // A node that is shutting down still looks healthy, and would not be restarted.
-        runner.reconciler.add(fault, settled -> {});
+        context.reconciler.add(fault, settled -> {});
         start();
       }
       case DOWN -> start();

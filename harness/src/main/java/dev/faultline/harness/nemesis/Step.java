@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  */
 abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointRun {
   final FaultStep step;
-  final PlanRunner runner;
+  final StepContext context;
   FaultRecord record;
   private Scheduler.@Nullable Timer timer;
   private boolean ended;
 
-  Step(FaultStep step, PlanRunner runner) {
+  Step(FaultStep step, StepContext context) {
     this.step = step;
-    this.runner = runner;
+    this.context = context;
     this.record = new FaultRecord(step.id(), step.fault(), List.of(), Effect.SKIPPED, "not begun");
   }
 
@@ -46,7 +46,7 @@ abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointR
   /** Replaces the step's timer, which is cancelled when the step ends. */
   final void setTimer(Duration delay, Runnable task) {
     cancelTimer();
-    timer = runner.loop.after(delay.toNanos(), task);
+    timer = context.access.loop.after(delay.toNanos(), task);
   }
 
   final void cancelTimer() {
@@ -62,37 +62,37 @@ abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointR
   }
 
   final void reportProblem(String problem) {
-    runner.log.trouble(step.id() + ": " + problem);
+    context.log.trouble(step.id() + ": " + problem);
   }
 
   final void reportInjectionErrors(Settled settled) {
     settled.errors().forEach(this::reportProblem);
-    settled.defects().forEach(runner.log::injectionFailed);
+    settled.defects().forEach(context.log::injectionFailed);
   }
 
   final void reportRemovalErrors(Settled settled) {
     settled.errors().forEach(this::reportProblem);
-    settled.defects().forEach(runner.log::removalFailed);
+    settled.defects().forEach(context.log::removalFailed);
   }
 
   /** Records that the fault has stopped, and triggers the steps that wait for that. */
   final void reportStopped() {
-    runner.log.stopped(record);
-    runner.observed(new Trigger.FaultStopped(step.id()));
+    context.log.stopped(record);
+    context.triggers.observed(new Trigger.FaultStopped(step.id()));
   }
 
   /** Like {@link #reportStopped}, for a fault whose healing needs no check. */
   final void reportStoppedAndHealed() {
-    runner.log.stopped(record);
-    runner.log.healed(step.id());
-    runner.observed(new Trigger.FaultStopped(step.id()));
+    context.log.stopped(record);
+    context.log.healed(step.id());
+    context.triggers.observed(new Trigger.FaultStopped(step.id()));
   }
 
   /** Ends the step with the problems that a {@link HealCheck} has found. */
   final void endAfterHealCheck(List<String> problems) {
     problems.forEach(problem -> reportProblem("after the fault " + problem));
     if (problems.isEmpty()) {
-      runner.log.healed(step.id());
+      context.log.healed(step.id());
     }
     end();
   }
@@ -105,7 +105,7 @@ abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointR
   /** Like {@link #skip}, but records {@code effect}. An ineffective step forbids VALID. */
   final void endUnapplied(List<String> targets, Effect effect, String reason) {
     record = new FaultRecord(step.id(), step.fault(), targets, effect, reason);
-    runner.log.started(record);
+    context.log.started(record);
     reportStopped();
     end();
   }
@@ -125,6 +125,6 @@ abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointR
     cancelTimer();
     ended = true;
     onEnd();
-    runner.finishIfAllEnded();
+    context.onStepEnd.run();
   }
 }

@@ -50,9 +50,9 @@ final class StepRun extends Step {
   private @Nullable Evidence evidence;
   private @Nullable ConditionWait wait;
 
-  StepRun(FaultStep step, PlanRunner runner) {
-    super(step, runner);
-    this.targets = new TargetLookup(step, runner, this::putInPlace, this::skip);
+  StepRun(FaultStep step, StepContext context) {
+    super(step, context);
+    this.targets = new TargetLookup(step, context, this::putInPlace, this::skip);
   }
 
   @Override
@@ -69,14 +69,14 @@ final class StepRun extends Step {
     active = fault;
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, found);
     if (step.fault().kind() instanceof CustomFault custom
-        && runner.customFaults.isMaintenance(custom)) {
+        && context.access.customFaults.isMaintenance(custom)) {
       perform(custom, fault.targets().getFirst());
       return;
     }
-    runner.log.started(record);
-    fault.targets().forEach(runner.found::remove);
+    context.log.started(record);
+    fault.targets().forEach(context.nodes.found::remove);
     setTimer(step.duration(), this::timeIsUp);
-    runner.reconciler.add(
+    context.reconciler.add(
         fault,
         settled -> {
           reportInjectionErrors(settled); // Report even failures that arrive late.
@@ -92,7 +92,7 @@ final class StepRun extends Step {
             return;
           }
           if (settled.errors().isEmpty()) {
-            runner.log.placed(step.id());
+            context.log.placed(step.id());
           }
           note(
               record.effect(),
@@ -104,17 +104,17 @@ final class StepRun extends Step {
           }
           look(fault);
           step.until().ifPresent(condition -> await(condition, fault));
-          runner.observed(new Trigger.FaultStarted(step.id()));
+          context.triggers.observed(new Trigger.FaultStarted(step.id()));
         });
   }
 
   private void perform(CustomFault operation, String node) {
     state = State.PERFORMING;
-    runner.log.isMaintenance(step.id());
-    runner.log.started(record);
-    runner.log.placed(step.id());
-    runner.call(
-        () -> runner.customFaults.perform(operation, node),
+    context.log.isMaintenance(step.id());
+    context.log.started(record);
+    context.log.placed(step.id());
+    context.access.call(
+        () -> context.access.customFaults.perform(operation, node),
         step.duration(),
         (unused, error) -> {
           if (error == null) {
@@ -127,7 +127,7 @@ final class StepRun extends Step {
             performed(Effect.EFFECTIVE, "it did not finish: " + StageFailure.words(error));
           }
         });
-    runner.observed(new Trigger.FaultStarted(step.id()));
+    context.triggers.observed(new Trigger.FaultStarted(step.id()));
   }
 
   private void performed(Effect effect, String outcome) {
@@ -144,7 +144,7 @@ final class StepRun extends Step {
         new ConditionWait(
             condition,
             fault.targets(),
-            runner,
+            context,
             () -> {
               if (state == State.ACTIVE && !overtime) {
                 cancelTimer();
@@ -167,7 +167,7 @@ final class StepRun extends Step {
         new Evidence(
             fault,
             step.duration(),
-            runner,
+            context,
             seen -> {
               conclude(seen.effect(), seen.detail());
               if (overtime) {
@@ -206,7 +206,7 @@ final class StepRun extends Step {
   private boolean mustStillBeSeen(@Nullable Evidence looked) {
     return looked == null
         || looked.isContradicted()
-        || (looked.hasSeenNothing() && !runner.seen.contains(step.fault().kind()));
+        || (looked.hasSeenNothing() && !context.seen.contains(step.fault().kind()));
   }
 
   private void takeAway(String why) {
@@ -232,11 +232,11 @@ final class StepRun extends Step {
     if (wait != null) {
       note(record.effect(), wait.stop());
     }
-    runner.log.removing(step.id());
-    runner.reconciler.remove(
+    context.log.removing(step.id());
+    context.reconciler.remove(
         fault,
         settled -> {
-          settled.defects().forEach(runner.log::removalFailed);
+          settled.defects().forEach(context.log::removalFailed);
           takenAway(fault, settled.errors());
         });
   }
@@ -256,15 +256,15 @@ final class StepRun extends Step {
     errors.forEach(this::reportProblem);
     if (record.effect() != Effect.EFFECTIVE && wasFoundAsMeant(fault)) {
       record = record.with(Effect.EFFECTIVE, "seen when its nodes were brought back");
-      runner.seen.add(step.fault().kind());
+      context.seen.add(step.fault().kind());
     }
     reportStopped();
     new HealCheck(
-            runner,
-            fault.observedLinks(runner.cluster.nodes()),
+            context,
+            fault.observedLinks(context.access.cluster.nodes()),
             brokenNodes(fault),
             fault.unplugged(),
-            PlanRunner.HEALED_WITHIN,
+            ClusterAccess.HEALED_WITHIN,
             this::checked)
         .look();
   }
@@ -275,7 +275,7 @@ final class StepRun extends Step {
    */
   private boolean wasFoundAsMeant(ActiveFault fault) {
     return step.fault().action().symptom() instanceof Symptom.Condition(NodeCondition condition)
-        && fault.targets().stream().allMatch(node -> runner.found.get(node) == condition);
+        && fault.targets().stream().allMatch(node -> context.nodes.found.get(node) == condition);
   }
 
   private static List<String> brokenNodes(ActiveFault fault) {
@@ -309,7 +309,7 @@ final class StepRun extends Step {
 
   private void conclude(Effect effect, String detail) {
     if (effect == Effect.EFFECTIVE) {
-      runner.seen.add(step.fault().kind());
+      context.seen.add(step.fault().kind());
     }
     note(effect, detail);
   }

@@ -38,7 +38,7 @@ final class TargetLookup {
   private static final Duration FIRST_LEADER_WITHIN = Duration.ofSeconds(15);
 
   private final FaultStep step;
-  private final PlanRunner runner;
+  private final StepContext context;
   private final BiConsumer<ActiveFault, String> found;
   private final BiConsumer<List<String>, String> missed;
   private boolean waited;
@@ -53,11 +53,11 @@ final class TargetLookup {
    */
   TargetLookup(
       FaultStep step,
-      PlanRunner runner,
+      StepContext context,
       BiConsumer<ActiveFault, String> found,
       BiConsumer<List<String>, String> missed) {
     this.step = step;
-    this.runner = runner;
+    this.context = context;
     this.found = found;
     this.missed = missed;
   }
@@ -70,27 +70,28 @@ final class TargetLookup {
   void find() {
     if (step.fault().needsLeader()) {
       Duration patience = isFirstAtItsTime() ? FIRST_LEADER_WITHIN : LEADER_WITHIN;
-      findLeader(runner.loop.nowNanos() + patience.toNanos());
+      findLeader(context.access.loop.nowNanos() + patience.toNanos());
     } else {
       lookAtTargets(null);
     }
   }
 
   private boolean isFirstAtItsTime() {
-    return step.trigger() instanceof Trigger.At && !runner.seen.contains(step.fault().kind());
+    return step.trigger() instanceof Trigger.At && !context.seen.contains(step.fault().kind());
   }
 
   private void findLeader(long deadlineNanos) {
-    runner.leaders.find(
-        FaultScope.of(step.fault().spec(), runner.roles).leaderCandidates(),
+    context.leaders.find(
+        FaultScope.of(step.fault().spec(), context.access.roles).leaderCandidates(),
         leader -> {
           if (cancelled) {
             return;
           }
           if (leader != null) {
             lookAtTargets(leader);
-          } else if (runner.loop.nowNanos() < deadlineNanos) {
-            runner.loop.after(PlanRunner.LOOK_EVERY.toNanos(), () -> findLeader(deadlineNanos));
+          } else if (context.access.loop.nowNanos() < deadlineNanos) {
+            context.access.loop.after(
+                ClusterAccess.LOOK_EVERY.toNanos(), () -> findLeader(deadlineNanos));
           } else {
             missed.accept(List.of(), "no leader was found");
           }
@@ -107,11 +108,11 @@ final class TargetLookup {
     }
     Optional<OfferedFault> offer =
         step.fault().kind() instanceof CustomFault custom
-            ? runner.customFaults.offer(custom)
+            ? context.access.customFaults.offer(custom)
             : Optional.empty();
     ActiveFault fault =
         step.fault()
-            .resolve(step.id(), runner.roles, leader == null ? null : leader.node())
+            .resolve(step.id(), context.access.roles, leader == null ? null : leader.node())
             .mayCrashTargets(offer.filter(OfferedFault::mayCrashNodes).isPresent());
     String leading = leader == null ? "" : "leader " + leader.node() + " of term " + leader.term();
     // A fault on a node needs that node to be running; a cluster-wide fault finds a running node
@@ -127,9 +128,9 @@ final class TargetLookup {
     Map<String, NodeCondition> conditions = new HashMap<>();
     int[] open = {hit.size()};
     for (String node : hit) {
-      runner.call(
-          () -> runner.cluster.condition(node),
-          PlanRunner.ANSWERED_WITHIN,
+      context.access.call(
+          () -> context.access.cluster.condition(node),
+          ClusterAccess.ANSWERED_WITHIN,
           (condition, unused) -> {
             if (condition != null) {
               conditions.put(node, condition);
@@ -154,8 +155,8 @@ final class TargetLookup {
     }
     waited = true;
     new HealCheck(
-            runner,
-            fault.observedLinks(runner.cluster.nodes()),
+            context,
+            fault.observedLinks(context.access.cluster.nodes()),
             Set.of(),
             fault.unplugged(),
             step.duration(),
@@ -184,7 +185,7 @@ final class TargetLookup {
   private boolean canHit(String node, @Nullable NodeCondition condition) {
     return switch (condition) {
       case EXITED -> {
-        runner.exited(node);
+        context.nodes.exited(node);
         yield false;
       }
       case ABSENT -> false;
@@ -193,7 +194,7 @@ final class TargetLookup {
           step.fault().kind() != StandardFault.PAUSE
               && !(step.fault().kind() instanceof CustomFault); // A paused node cannot respond.
       // A node that is shutting down for its upgrade would exit under the fault.
-      case RUNNING -> !runner.reconciler.faults().isShuttingDown(node);
+      case RUNNING -> !context.reconciler.faults().isShuttingDown(node);
       // If the state is unknown, targeting a dead node is better than skipping a running one.
       case null -> true;
     };

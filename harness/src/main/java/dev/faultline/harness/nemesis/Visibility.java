@@ -35,9 +35,9 @@ final class Visibility {
    *
    * @param sought the id of the fault being verified; empty to treat all faults as other faults
    */
-  Visibility(PlanRunner runner, String sought) {
-    this.cluster = runner.cluster;
-    this.faults = runner.reconciler.faults();
+  Visibility(StepContext context, String sought) {
+    this.cluster = context.access.cluster;
+    this.faults = context.reconciler.faults();
     this.links = faults.links();
     this.others = faults.without(sought);
     this.otherLinks = others.links();

@@ -17,7 +17,8 @@
  * <p>Four state machines execute steps: {@code RestartRun} for upgrades and corruption, {@code
  * FailpointRun} for failpoints, {@code CallFaultRun} for call faults, and {@code StepRun} for the
  * rest. A maintenance operation is a custom fault without a duration, which is performed instead of
- * applied and healed. All are steps of one plan, so they are replayed alike.
+ * applied and healed. All are steps of one plan, so they are replayed alike. They share a {@code
+ * StepContext}, and do not know the runner.
  *
  * <p><b>Example.</b> At 12 s, {@code pause:leader} is due. All nodes are asked for their status.
  * Node n2 claims to lead in term 7 and n4 in term 6, so n2 is the target. The fault is written to

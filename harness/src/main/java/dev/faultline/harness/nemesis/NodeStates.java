@@ -1,0 +1,137 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.nemeses.Damage;
+import dev.faultline.nemeses.NodeCondition;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What a plan has done to each node: which have exited, which have the new version, and whose data
+ * is damaged. Confined to the event loop.
+ *
+ * <p>Two kinds of exit are not crashes. A node may refuse to run on damaged data, and then stays
+ * down. It may also refuse a rollback once every node has had the new version, as etcd does. It is
+ * then upgraded again, and no other node is rolled back.
+ */
+final class NodeStates {
+
+  /** The nodes that were found to have exited unexpectedly. */
+  final Set<String> exited = new HashSet<>();
+
+  /** The state in which each node was last observed before an action changed it. */
+  final Map<String, NodeCondition> found = new HashMap<>();
+
+  private final Set<String> upgraded = new LinkedHashSet<>();
+
+  private final Set<String> damaged = new LinkedHashSet<>();
+
+  /** The nodes that have refused a rollback, and have not been started since. */
+  private final Set<String> refusing = new LinkedHashSet<>();
+
+  private boolean wereAllUpgraded;
+
+  private Optional<String> refuser = Optional.empty();
+
+  private Optional<String> crashed = Optional.empty();
+
+  private final RestartSettings settings;
+  private final FaultLog log;
+
+  NodeStates(RestartSettings settings, FaultLog log) {
+    this.settings = settings;
+    this.log = log;
+  }
+
+  boolean isUpgraded(String node) {
+    return upgraded.contains(node);
+  }
+
+  boolean wereAllUpgraded() {
+    return wereAllUpgraded;
+  }
+
+  /** Returns whether a node has crashed during an upgrade. */
+  boolean hasCrashed() {
+    return crashed.isPresent();
+  }
+
+  /** Returns why {@code node} must keep its version; empty if it may change. */
+  Optional<String> obstacle(String node, boolean isForward) {
+    if (upgraded.contains(node) == isForward) {
+      return Optional.of(node + " already has that version");
+    }
+    return crashed
+        .filter(unused -> !refusing.contains(node))
+        .map(other -> other + " has crashed")
+        .or(() ->
+            refuser.filter(unused -> !isForward).map(other -> other + " refused its rollback"));
+  }
+
+  void installed(String node, boolean isUpgraded) {
+    var unused = isUpgraded ? upgraded.add(node) : upgraded.remove(node);
+    wereAllUpgraded |= upgraded.containsAll(settings.upgradable());
+    log.version(node, isUpgraded, Optional.empty());
+  }
+
+  void damaged(String node, Damage damage) {
+    damaged.add(node);
+    log.corrupted(node, damage);
+  }
+
+  /** Returns whether an exit of {@code node} would be a refusal rather than a crash. */
+  boolean mayRefuse(String node) {
+    return damaged.contains(node)
+        || refusing.contains(node)
+        || (wereAllUpgraded && settings.upgradable().contains(node) && !upgraded.contains(node));
+  }
+
+  /** Returns whether {@code node} is to be started again although it has exited. */
+  boolean mayRestart(String node) {
+    return refusing.contains(node) && upgraded.contains(node);
+  }
+
+  boolean hasRefusedRollback(String node) {
+    return refusing.contains(node);
+  }
+
+  void restarted(String node) {
+    if (upgraded.contains(node)) {
+      refusing.remove(node);
+    }
+  }
+
+  Set<String> damagedNodes() {
+    return Collections.unmodifiableSet(damaged);
+  }
+
+  /** Records an exit that a query of the node has revealed. */
+  void exited(String node) {
+    // The cluster reports a refusal itself, with its exit code.
+    if (!mayRefuse(node) && exited.add(node)) {
+      log.nodeExited(node);
+    }
+  }
+
+  /** Records an exit that the cluster has reported, and returns whether it is a refusal. */
+  boolean exitReported(String node) {
+    if (damaged.contains(node)) {
+      exited.add(node);
+      return true;
+    }
+    if (!mayRefuse(node)) {
+      if (!settings.upgradable().isEmpty()) {
+        exited.add(node);
+        crashed = crashed.or(() -> Optional.of(node));
+      }
+      return false;
+    }
+    refuser = refuser.or(() -> Optional.of(node));
+    refusing.add(node);
+    return true;
+  }
+}

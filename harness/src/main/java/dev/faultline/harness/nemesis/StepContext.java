@@ -1,0 +1,69 @@
+package dev.faultline.harness.nemesis;
+
+import dev.faultline.nemeses.fault.FaultKind;
+import dev.faultline.nemeses.plan.Trigger;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The services and the state that all steps of a plan share. Confined to the event loop. */
+final class StepContext {
+
+  final ClusterAccess access;
+  final FaultLog log;
+  final PlanClock clock;
+  final Triggers triggers;
+  final NodeStates nodes;
+  final LeaderFinder leaders;
+  final ClusterReconciler reconciler;
+
+  /** Called whenever a step has ended. */
+  final Runnable onStepEnd;
+
+  /** The fault kinds that have been observed to take effect at least once. */
+  final Set<FaultKind> seen = new HashSet<>();
+
+  /** The number of client writes that the system has acknowledged so far. */
+  long acknowledgedWrites;
+
+  /** Called with each node that is about to restart. */
+  Consumer<String> onRestart = node -> {};
+
+  StepContext(ClusterAccess access, FaultLog log, RestartSettings settings, Runnable onStepEnd) {
+    this.access = access;
+    this.log = log;
+    this.onStepEnd = onStepEnd;
+    this.clock = new PlanClock(access.loop);
+    this.triggers = new Triggers(clock);
+    this.nodes = new NodeStates(settings, log);
+    this.leaders = new LeaderFinder(access);
+    NodeActuator.Listener listener =
+        new NodeActuator.Listener() {
+          @Override
+          public void restarting(String node) {
+            onRestart.accept(node);
+          }
+
+          @Override
+          public void restarted(String node) {
+            access.unheard.add(node);
+            nodes.restarted(node);
+            triggers.observed(new Trigger.NodeRestarted(node));
+          }
+
+          @Override
+          public void killFailed(String error) {
+            log.killFailed(error);
+          }
+        };
+    this.reconciler =
+        new ClusterReconciler(
+            access, node -> new NodeActuator(node, access, nodes, settings.wipes(), listener));
+  }
+
+  /** Runs {@code task} after {@code delay}, unless all faults are healed first. */
+  void schedule(Duration delay, Runnable task) {
+    clock.after(delay.toNanos(), task);
+  }
+}
