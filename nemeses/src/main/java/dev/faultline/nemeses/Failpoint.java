@@ -106,7 +106,7 @@ public record Failpoint(
   }
 
   /** Describes the place, such as {@code after call 2 of fsync:db:defrag}. */
-  public String place() {
+  public String describeCall() {
     return timing.word() + " " + (call == 1 ? "" : "call " + call + " of ") + site;
   }
 }

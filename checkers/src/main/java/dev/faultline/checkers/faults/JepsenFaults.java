@@ -173,19 +173,19 @@ final class JepsenFaults {
   private void end(String f, Set<String> faults, int event) {
     List<Integer> ended = new ArrayList<>();
     for (String fault : faults) {
-      Integer place = active.remove(fault);
-      if (place != null) {
-        ended.add(place);
+      Integer index = active.remove(fault);
+      if (index != null) {
+        ended.add(index);
       }
     }
     if (ended.isEmpty()) {
-      List<Integer> asked = ending.remove(f);
-      ended.addAll(asked == null ? List.of() : asked);
+      List<Integer> invoked = ending.remove(f);
+      ended.addAll(invoked == null ? List.of() : invoked);
     } else {
       ending.put(f, ended);
     }
-    for (int place : ended) {
-      windows.set(place, windows.get(place).stopped(history.timeNanos(event), event));
+    for (int index : ended) {
+      windows.set(index, windows.get(index).stopped(history.timeNanos(event), event));
     }
   }
 

@@ -99,16 +99,16 @@ public final class ScenarioGenerator {
     return all;
   }
 
-  /** Creates a generator for runs that have the options {@code asked} in common. */
-  public static ScenarioGenerator of(GivenOptions asked) {
-    return of(asked, List.of());
+  /** Creates a generator for runs that have the options {@code requested} in common. */
+  public static ScenarioGenerator of(GivenOptions requested) {
+    return of(requested, List.of());
   }
 
   /**
    * Like {@link #of(GivenOptions)}, but never chooses the {@linkplain Exclusions excluded} names.
    */
-  static ScenarioGenerator of(GivenOptions asked, List<String> excluded) {
-    return new ScenarioGenerator(SearchSpace.of(asked), new Exclusions(excluded));
+  static ScenarioGenerator of(GivenOptions requested, List<String> excluded) {
+    return new ScenarioGenerator(SearchSpace.of(requested), new Exclusions(excluded));
   }
 
   /**

@@ -83,9 +83,9 @@ record SearchSpace(
   /** The node count from which a system is assumed to support larger clusters too. */
   private static final int REPLICATED = 3;
 
-  /** Finds out what is possible for runs that have the options {@code asked} in common. */
-  static SearchSpace of(GivenOptions asked) {
-    Scenario scenario = Scenario.resolve(asked);
+  /** Finds out what is possible for runs that have the options {@code requested} in common. */
+  static SearchSpace of(GivenOptions requested) {
+    Scenario scenario = Scenario.resolve(requested);
     GivenOptions ofSystem = GivenOptions.NONE.withDefaultsOf(scenario.system());
     Map<FaultKind, List<FaultSpec>> faults = faults(scenario, ofSystem);
     ofSystem =
@@ -99,26 +99,26 @@ record SearchSpace(
     for (ScenarioKey<?> key : variants.keys()) {
       ofSystem = ofSystem.without(key);
     }
-    GivenOptions given = ofSystem.overlaidWith(asked);
+    GivenOptions given = ofSystem.overlaidWith(requested);
     boolean isLinuxProgram =
         RunSetup.hasSimulator(scenario, each -> each.platform() == Platform.LINUX_SIMULATOR);
     return new SearchSpace(
         given,
         faults,
         faults.isEmpty()
-            && asked.text(FaultSettings.FAULTS).isEmpty()
-            && asked.text(FaultSettings.PLAN).isEmpty(),
-        isLinuxProgram && !faults.isEmpty() ? diskFaults(asked, scenario, faults) : List.of(),
+            && requested.text(FaultSettings.FAULTS).isEmpty()
+            && requested.text(FaultSettings.PLAN).isEmpty(),
+        isLinuxProgram && !faults.isEmpty() ? diskFaults(requested, scenario, faults) : List.of(),
         RunSetup.isSimulatedInProcess(scenario)
             ? RunSetup.askSimulator(scenario, Simulator::variants)
             : List.of(),
         scenario.cluster().options().arguments(),
         variants,
-        maintenance(asked, scenario),
+        maintenance(requested, scenario),
         isLinuxProgram,
         // An upgrade relies on a fixed set of members.
-        scenario.upgrade().target().isEmpty() && supports(asked, MEMBER.any()),
-        workloads(asked, scenario, given));
+        scenario.upgrade().target().isEmpty() && supports(requested, MEMBER.any()),
+        workloads(requested, scenario, given));
   }
 
   /**
@@ -150,17 +150,17 @@ record SearchSpace(
    * the simulator's own power failures off.
    */
   private static List<FaultSpec> diskFaults(
-      GivenOptions asked, Scenario scenario, Map<FaultKind, List<FaultSpec>> faults) {
+      GivenOptions requested, Scenario scenario, Map<FaultKind, List<FaultSpec>> faults) {
     boolean mayLosePower =
         specs(KILL).equals(faults.get(KILL))
             && !scenario.world().spared().contains(SimulatorFault.POWER_LOSS);
     return Stream.of(LEADER_DISK_STALL, POWER_CUT)
         .filter(fault -> mayLosePower || !fault.equals(POWER_CUT))
-        .filter(fault -> supports(asked, fault))
+        .filter(fault -> supports(requested, fault))
         .toList();
   }
 
-  private static List<FaultSpec> maintenance(GivenOptions asked, Scenario scenario) {
+  private static List<FaultSpec> maintenance(GivenOptions requested, Scenario scenario) {
     return RunSetup.ask(
             scenario,
             system ->
@@ -170,17 +170,17 @@ record SearchSpace(
                     .toList())
         .stream()
         .map(name -> new CustomFault(name).any())
-        .filter(operation -> supports(asked, operation))
+        .filter(operation -> supports(requested, operation))
         .toList();
   }
 
   private static Map<String, Set<String>> workloads(
-      GivenOptions asked, Scenario scenario, GivenOptions given) {
+      GivenOptions requested, Scenario scenario, GivenOptions given) {
     Map<String, Set<String>> workloads = new TreeMap<>();
     if (given.text(Workloads.WORKLOAD).isEmpty()) {
       for (String workload : new TreeSet<>(CommonOptions.ALL_WORKLOADS)) {
-        if (isPossible(asked, Workloads.WORKLOAD, workload)) {
-          Scenario with = Scenario.resolve(simulated(asked).with(Workloads.WORKLOAD, workload));
+        if (isPossible(requested, Workloads.WORKLOAD, workload)) {
+          Scenario with = Scenario.resolve(simulated(requested).with(Workloads.WORKLOAD, workload));
           workloads.put(workload, WorkloadCatalog.optionsOf(with));
         }
       }
@@ -190,10 +190,10 @@ record SearchSpace(
   }
 
   /** Asks the capability table whether the simulated system supports {@code fault}. */
-  private static boolean supports(GivenOptions asked, FaultSpec fault) {
+  private static boolean supports(GivenOptions requested, FaultSpec fault) {
     // A system may be configured or simulated differently if it gets this fault.
     Scenario scenario =
-        Scenario.resolve(simulated(asked).with(FaultSettings.FAULTS, fault.toString()));
+        Scenario.resolve(simulated(requested).with(FaultSettings.FAULTS, fault.toString()));
     return RunSetup.hasSimulator(scenario, unused -> true)
         && RunSetup.supportedFaults(scenario).includes(fault);
   }

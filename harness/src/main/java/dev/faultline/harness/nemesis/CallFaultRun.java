@@ -52,7 +52,7 @@ final class CallFaultRun extends Step {
   }
 
   @Override
-  void strike() {
+  void begin() {
     if (state == State.WAITING) {
       state = State.LOOKING_UP;
       targets.find();
@@ -75,7 +75,9 @@ final class CallFaultRun extends Step {
   }
 
   private void timeIsUp() {
-    if (state == State.ARMED && !overtime && !context.seen.contains(step.fault().kind())) {
+    if (state == State.ARMED
+        && !overtime
+        && !context.effectiveKinds.contains(step.fault().kind())) {
       overtime = true;
       setTimer(step.duration(), this::timeIsUp);
     } else {
@@ -133,7 +135,7 @@ final class CallFaultRun extends Step {
             kill == null ? List.of(caller, callee) : List.of(caller),
             Effect.EFFECTIVE,
             what + (hit.request().isEmpty() ? "" : " (request: " + hit.request() + ")"));
-    context.seen.add(step.fault().kind());
+    context.effectiveKinds.add(step.fault().kind());
     context.log.placed(step.id());
   }
 
@@ -171,9 +173,9 @@ final class CallFaultRun extends Step {
                   List.of(),
                   killed.targets(),
                   List.of(),
-                  ClusterAccess.HEALED_WITHIN,
+                  ClusterAccess.HEAL_TIMEOUT,
                   this::endAfterHealCheck)
-              .look();
+              .poll();
         });
   }
 

@@ -14,12 +14,12 @@ import java.util.Optional;
  */
 final class ClockComparison {
 
-  private final ClockState meant;
+  private final ClockState expected;
   private final Map<String, ClockReading> since = new HashMap<>();
 
-  /** Creates a comparison with {@code meant}, the intended faulty clock state. */
-  ClockComparison(ClockState meant) {
-    this.meant = meant;
+  /** Creates a comparison with {@code expected}, the intended faulty clock state. */
+  ClockComparison(ClockState expected) {
+    this.expected = expected;
   }
 
   /**
@@ -27,7 +27,7 @@ final class ClockComparison {
    * confirms the fault.
    */
   Optional<String> contradiction(String node, ClockReading reading) {
-    if (!meant.ahead().isZero()) {
+    if (!expected.ahead().isZero()) {
       return isAhead(reading.wallAhead())
           ? Optional.empty()
           : Optional.of("the wall clock of " + node + " was " + words(reading.wallAhead()));
@@ -37,9 +37,9 @@ final class ClockComparison {
       return Optional.of("the clock of " + node + " was read only once");
     }
     double rate = reading.rateSince(earlier);
-    double off = (rate - 1) * Math.signum(meant.rate() - 1);
+    double off = (rate - 1) * Math.signum(expected.rate() - 1);
     double error = reading.rateErrorSince(earlier);
-    double enough = Math.abs(meant.rate() - 1) / 2;
+    double enough = Math.abs(expected.rate() - 1) / 2;
     if (off - error >= enough) {
       return Optional.empty();
     }
@@ -51,8 +51,8 @@ final class ClockComparison {
   }
 
   private boolean isAhead(Duration seen) {
-    return seen.isNegative() == meant.ahead().isNegative()
-        && seen.abs().multipliedBy(2).compareTo(meant.ahead().abs()) >= 0;
+    return seen.isNegative() == expected.ahead().isNegative()
+        && seen.abs().multipliedBy(2).compareTo(expected.ahead().abs()) >= 0;
   }
 
   private static String words(Duration ahead) {

@@ -17,20 +17,20 @@ import java.util.function.Supplier;
 final class ClusterAccess {
 
   /** The deadline of every action on nodes and links. */
-  static final Duration DONE_WITHIN = Duration.ofSeconds(10);
+  static final Duration ACTION_TIMEOUT = Duration.ofSeconds(10);
 
   /** The deadline of every query to a node, and of a probe over a healthy link. */
-  static final Duration ANSWERED_WITHIN = Duration.ofSeconds(1);
+  static final Duration QUERY_TIMEOUT = Duration.ofSeconds(1);
 
   /**
    * The deadline for starting or ending a custom fault, which takes several calls of up to ten
    * seconds each.
    */
-  static final Duration APPLIED_WITHIN = Duration.ofSeconds(40);
+  static final Duration LONG_ACTION_TIMEOUT = Duration.ofSeconds(40);
 
-  static final Duration HEALED_WITHIN = Duration.ofSeconds(10);
+  static final Duration HEAL_TIMEOUT = Duration.ofSeconds(10);
 
-  static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   final Scheduler loop;
   final Cluster cluster;
@@ -38,7 +38,7 @@ final class ClusterAccess {
   final CustomFaults customFaults;
 
   /** The nodes that were restarted and have not answered a probe since. */
-  final Set<String> unheard = new HashSet<>();
+  final Set<String> silentSinceRestart = new HashSet<>();
 
   ClusterAccess(Scheduler loop, Cluster cluster, CustomFaults customFaults) {
     this.loop = loop;
@@ -63,7 +63,7 @@ final class ClusterAccess {
         .probe(link, payloadBytes)
         .whenComplete((roundTrip, unused) -> {
           if (roundTrip != null) {
-            loop.post(() -> unheard.remove(link.to()));
+            loop.post(() -> silentSinceRestart.remove(link.to()));
           }
         });
   }

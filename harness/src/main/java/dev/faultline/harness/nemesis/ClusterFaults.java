@@ -37,12 +37,12 @@ import org.jspecify.annotations.Nullable;
 public final class ClusterFaults implements CustomFaults {
 
   /** The deadline of each call to a provider. Commands time out slightly earlier. */
-  private static final Duration DONE_WITHIN = Duration.ofSeconds(11);
+  private static final Duration ACTION_TIMEOUT = Duration.ofSeconds(11);
 
   /** The interval and maximum number of the probes that wait for a fault's effect to disappear. */
-  private static final Duration LOOK_EVERY = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-  private static final int MAX_LOOKS = 15;
+  private static final int MAX_POLLS = 15;
 
   /** The key that stands in for the node name of a cluster-wide fault. */
   private static final String EVERYWHERE = "";
@@ -158,22 +158,22 @@ public final class ClusterFaults implements CustomFaults {
     } else if (!nodes.isEmpty()) {
       wanted.put(EVERYWHERE, cluster.nodes().stream().filter(nodes::contains).toList());
     }
-    List<CompletableFuture<String>> acts = new ArrayList<>();
+    List<CompletableFuture<String>> actions = new ArrayList<>();
     for (String name : List.copyOf(of.places().keySet())) {
       if (!wanted.containsKey(name)) {
-        acts.add(failure(end(of, name)));
+        actions.add(failure(end(of, name)));
       }
     }
     wanted.forEach((name, where) -> {
       Place place = of.places().get(name);
       if (place == null || place.isLeft) {
-        acts.add(failure(begin(of, name, new Place(where))));
+        actions.add(failure(begin(of, name, new Place(where))));
       }
     });
-    return CompletableFuture.allOf(acts.toArray(CompletableFuture[]::new))
+    return CompletableFuture.allOf(actions.toArray(CompletableFuture[]::new))
         .thenRun(() -> {
           List<String> failures =
-              acts.stream().map(CompletableFuture::join).filter(why -> !why.isEmpty()).toList();
+              actions.stream().map(CompletableFuture::join).filter(why -> !why.isEmpty()).toList();
           if (!failures.isEmpty()) {
             throw new FaultFailedException(String.join("; ", failures));
           }
@@ -266,7 +266,7 @@ public final class ClusterFaults implements CustomFaults {
    */
   private CompletionStage<Boolean> end(Known of, FaultedNode node) {
     return ended(of, node)
-        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_LOOKS))
+        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_POLLS))
         .thenCompose(isOver ->
             isOver || !node.runs()
                 ? CompletableFuture.completedFuture(isOver)
@@ -290,7 +290,7 @@ public final class ClusterFaults implements CustomFaults {
               of.provider().forceEnd(node);
               return true;
             })
-        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_LOOKS))
+        .thenCompose(hasEnded -> isOver(of, node, hasEnded, MAX_POLLS))
         .thenApply(isOver -> {
           if (!isOver) {
             throw new FaultFailedException("it still shows at " + node.name());
@@ -314,7 +314,7 @@ public final class ClusterFaults implements CustomFaults {
   }
 
   private void soon(Runnable task) {
-    loop.after(LOOK_EVERY.toNanos(), task);
+    loop.after(POLL_INTERVAL.toNanos(), task);
   }
 
   private CompletionStage<?> mayEnd(Known of, Place place, boolean may) {
@@ -348,11 +348,11 @@ public final class ClusterFaults implements CustomFaults {
 
   /** Calls the cluster with a deadline. The result completes on the event loop. */
   private <T> CompletableFuture<T> call(Known of, Supplier<CompletionStage<T>> task) {
-    return TimedCall.within(loop, DONE_WITHIN, of.provider().name(), task);
+    return TimedCall.within(loop, ACTION_TIMEOUT, of.provider().name(), task);
   }
 
   @Override
-  public CompletionStage<Sight> look(CustomFault fault, String node) {
+  public CompletionStage<Sight> poll(CustomFault fault, String node) {
     Known of = Objects.requireNonNull(known.get(fault), fault.word());
     Place place = of.places().get(of.offer().reach() == Reach.CLUSTER ? EVERYWHERE : node);
     if (place == null || !place.failure.isEmpty()) {

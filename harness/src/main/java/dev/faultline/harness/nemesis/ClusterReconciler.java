@@ -98,15 +98,15 @@ final class ClusterReconciler {
      * Reconciles the node's disk. A node that exited because of a disk fault is restarted once the
      * disk works again.
      */
-    void wantDisk(Consumer<Settled> then) {
-      disk.want(
+    void reconcileDisk(Consumer<Settled> then) {
+      disk.reconcileTo(
           faults.disk(name),
           settled -> {
             NodeCondition condition = faults.condition(name);
             if (condition == NodeCondition.RUNNING && faults.disk(name).refuses()) {
               then.accept(settled);
             } else {
-              wantProcess(also -> then.accept(settled.and(also)));
+              reconcileProcess(also -> then.accept(settled.and(also)));
             }
           });
     }
@@ -114,12 +114,12 @@ final class ClusterReconciler {
     /**
      * Reconciles the node's process. It is not restarted while a fault that may crash it is active.
      */
-    void wantProcess(Consumer<Settled> then) {
+    void reconcileProcess(Consumer<Settled> then) {
       NodeCondition condition = faults.condition(name);
       if (condition == NodeCondition.RUNNING && faults.mayHaveCrashed(name)) {
-        then.accept(Settled.WELL);
+        then.accept(Settled.OK);
       } else {
-        process.want(condition, then);
+        process.reconcileTo(condition, then);
       }
     }
   }
@@ -147,7 +147,9 @@ final class ClusterReconciler {
         null,
         settled -> {
           List<Consumer<Consumer<Settled>>> requests = new ArrayList<>();
-          custom.keySet().forEach(fault -> requests.add(done -> wantCustom(fault, nodes, done)));
+          custom
+              .keySet()
+              .forEach(fault -> requests.add(done -> reconcileCustom(fault, nodes, done)));
           gather(requests, also -> then.accept(settled.and(also)));
         });
   }
@@ -155,7 +157,7 @@ final class ClusterReconciler {
   /**
    * Reconciles a custom fault with the active set, and restarts the nodes that it may have crashed.
    */
-  private void wantCustom(CustomFault fault, List<Node> touched, Consumer<Settled> then) {
+  private void reconcileCustom(CustomFault fault, List<Node> touched, Consumer<Settled> then) {
     custom
         .computeIfAbsent(
             fault,
@@ -165,10 +167,10 @@ final class ClusterReconciler {
                     (where, done) ->
                         act(
                             fault.word(),
-                            ClusterAccess.APPLIED_WITHIN,
+                            ClusterAccess.LONG_ACTION_TIMEOUT,
                             () -> access.customFaults.apply(fault, where),
                             done)))
-        .want(
+        .reconcileTo(
             faults.nodesOf(fault),
             settled -> {
               boolean mayCrashNodes =
@@ -176,7 +178,7 @@ final class ClusterReconciler {
               gather(
                   touched.stream()
                       .filter(unused -> mayCrashNodes)
-                      .<Consumer<Consumer<Settled>>>map(node -> node::wantProcess)
+                      .<Consumer<Consumer<Settled>>>map(node -> node::reconcileProcess)
                       .toList(),
                   also -> then.accept(settled.and(also)));
             });
@@ -193,28 +195,28 @@ final class ClusterReconciler {
     List<Consumer<Consumer<Settled>>> requests = new ArrayList<>();
     for (Node node : nodes) {
       if (touched == null ? node.disk.used() : touched.withDiskFaults().contains(node.name)) {
-        requests.add(node::wantDisk);
+        requests.add(node::reconcileDisk);
       } else if (touched == null || touched.halted().contains(node.name)) {
-        requests.add(node::wantProcess);
+        requests.add(node::reconcileProcess);
       }
     }
     if (touched != null && touched.fault().kind() instanceof CustomFault fault) {
       List<Node> hit =
           nodes.stream().filter(node -> touched.targets().contains(node.name)).toList();
-      requests.add(done -> wantCustom(fault, hit, done));
+      requests.add(done -> reconcileCustom(fault, hit, done));
     }
     for (Node node : nodes) {
-      if (touched == null ? node.network.used() : touched.unplugged().contains(node.name)) {
-        requests.add(done -> node.network.want(!faults.unplugged(node.name), done));
+      if (touched == null ? node.network.used() : touched.disconnected().contains(node.name)) {
+        requests.add(done -> node.network.reconcileTo(!faults.disconnected(node.name), done));
       }
     }
     for (Node node : nodes) {
       if (touched == null ? node.clock.used() : touched.withClockFaults().contains(node.name)) {
-        requests.add(done -> node.clock.want(faults.clock(node.name), done));
+        requests.add(done -> node.clock.reconcileTo(faults.clock(node.name), done));
       }
     }
     if (touched == null || !touched.links().isEmpty()) {
-      requests.add(done -> links.want(faults.links(), done));
+      requests.add(done -> links.reconcileTo(faults.links(), done));
     }
     gather(requests, then);
   }
@@ -224,7 +226,7 @@ final class ClusterReconciler {
    */
   private static void gather(List<Consumer<Consumer<Settled>>> requests, Consumer<Settled> then) {
     if (requests.isEmpty()) {
-      then.accept(Settled.WELL);
+      then.accept(Settled.OK);
       return;
     }
     List<Settled> answers = new ArrayList<>();
@@ -232,13 +234,13 @@ final class ClusterReconciler {
         request.accept(answer -> {
           answers.add(answer);
           if (answers.size() == requests.size()) {
-            then.accept(answers.stream().reduce(Settled.WELL, Settled::and));
+            then.accept(answers.stream().reduce(Settled.OK, Settled::and));
           }
         }));
   }
 
   private <T> void act(String failure, Supplier<CompletionStage<T>> call, Consumer<Settled> then) {
-    act(failure, ClusterAccess.DONE_WITHIN, call, then);
+    act(failure, ClusterAccess.ACTION_TIMEOUT, call, then);
   }
 
   private <T> void act(

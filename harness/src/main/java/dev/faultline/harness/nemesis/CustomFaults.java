@@ -29,7 +29,7 @@ public interface CustomFaults {
         }
 
         @Override
-        public CompletionStage<Sight> look(CustomFault fault, String node) {
+        public CompletionStage<Sight> poll(CustomFault fault, String node) {
           return unknown(fault);
         }
 
@@ -75,5 +75,5 @@ public interface CustomFaults {
   }
 
   /** Probes whether {@code fault}, which has been applied, is in effect on {@code node}. */
-  CompletionStage<Sight> look(CustomFault fault, String node);
+  CompletionStage<Sight> poll(CustomFault fault, String node);
 }

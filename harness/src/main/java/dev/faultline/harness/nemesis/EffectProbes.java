@@ -50,12 +50,13 @@ final class EffectProbes {
    * The minimum probe timeout. On an overloaded machine, a probe over a healthy link may take this
    * long.
    */
-  private static final Duration MIN_PATIENCE = Duration.ofMillis(300);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(300);
 
   /** A query about a link or node, with its deadline and the interpretation of its response. */
-  record Probe<A>(Supplier<CompletionStage<A>> question, Duration deadline, Judge<A> judge) {}
+  record Probe<A>(
+      Supplier<CompletionStage<A>> request, Duration deadline, ResponseCheck<A> check) {}
 
-  interface Judge<A> {
+  interface ResponseCheck<A> {
 
     /**
      * Returns how the response contradicts the fault: an empty string if it confirms the fault, or
@@ -67,7 +68,7 @@ final class EffectProbes {
   private final ActiveFault fault;
   private final StepContext context;
   private final Duration duration;
-  private final Duration patience;
+  private final Duration timeout;
   private final Duration gap;
   private final ClockComparison clocks;
   private final Map<String, Integer> unanswered = new HashMap<>();
@@ -87,9 +88,9 @@ final class EffectProbes {
     this.gap = gap;
     this.clocks = new ClockComparison(fault.fault().clock());
     // Even a short fault must leave time for two probes to time out.
-    this.patience =
+    this.timeout =
         Comparators.max(
-            MIN_PATIENCE, Comparators.min(duration.dividedBy(4), ClusterAccess.ANSWERED_WITHIN));
+            MIN_TIMEOUT, Comparators.min(duration.dividedBy(4), ClusterAccess.QUERY_TIMEOUT));
   }
 
   /** Returns the distinct reasons why affected nodes or links could not be probed. */
@@ -135,11 +136,11 @@ final class EffectProbes {
       case Symptom.Absence unused -> {
         silence(visibility, probes);
         if (fault.targets().stream().allMatch(context.access::reportsStatus)
-            && leavesTimeFor(patience)) {
+            && leavesTimeFor(timeout)) {
           ofTargets(
               probes,
               visibility::showsAbsence,
-              node -> silence(node, patience, () -> context.access.cluster.status(node)));
+              node -> silence(node, timeout, () -> context.access.cluster.status(node)));
         }
       }
     }
@@ -152,7 +153,7 @@ final class EffectProbes {
   }
 
   private List<Link> disturbed(Visibility visibility) {
-    return visible(fault.links().keySet(), visibility::isLeftAlone);
+    return visible(fault.links().keySet(), visibility::isUnaffected);
   }
 
   /** Returns the elements of {@code all} that no other fault currently masks. */
@@ -167,7 +168,7 @@ final class EffectProbes {
   private void silence(Visibility visibility, Map<String, Probe<?>> probes) {
     for (Link link :
         visible(fault.observedLinks(context.access.cluster.nodes()), visibility::showsSilence)) {
-      Duration deadline = patience.plus(visibility.latenessByOthers(link));
+      Duration deadline = timeout.plus(visibility.delayByOtherFaults(link));
       if (leavesTimeFor(deadline)) {
         probes.put(
             link.toString(),
@@ -185,10 +186,10 @@ final class EffectProbes {
   }
 
   private <A> Probe<A> silence(
-      String subject, Duration deadline, Supplier<CompletionStage<A>> question) {
+      String subject, Duration deadline, Supplier<CompletionStage<A>> request) {
     boolean anyError = fault.fault().action().symptom() instanceof Symptom.Absence;
     return new Probe<>(
-        question,
+        request,
         deadline,
         (answer, error) -> {
           boolean silent = answer == null && (anyError || StageFailure.isSilence(error));
@@ -209,7 +210,7 @@ final class EffectProbes {
     Duration least = delay.least().multipliedBy(delays);
     return new Probe<>(
         () -> context.access.probe(link, delay.payloadBytes()),
-        ClusterAccess.ANSWERED_WITHIN.plus(least.multipliedBy(6)),
+        ClusterAccess.QUERY_TIMEOUT.plus(least.multipliedBy(6)),
         (roundTrip, unused) ->
             roundTrip == null
                 ? null
@@ -221,10 +222,10 @@ final class EffectProbes {
   /** Returns a probe that looks for a failure, or for a stall if the fault stalls streams. */
   private Probe<Long> disturbance(Link link, Duration stall) {
     // A node that is still starting refuses connections even over a healthy link.
-    boolean failureCounts = !context.access.unheard.contains(link.to());
+    boolean failureCounts = !context.access.silentSinceRestart.contains(link.to());
     return new Probe<>(
         () -> context.access.probe(link, 0),
-        ClusterAccess.ANSWERED_WITHIN.plus(stall),
+        ClusterAccess.QUERY_TIMEOUT.plus(stall),
         (roundTrip, unused) -> {
           if (roundTrip == null) {
             return failureCounts ? "" : null;
@@ -241,8 +242,8 @@ final class EffectProbes {
 
   private Probe<CustomFaults.Sight> custom(CustomFault custom, String node) {
     return new Probe<>(
-        () -> context.access.customFaults.look(custom, node),
-        ClusterAccess.APPLIED_WITHIN,
+        () -> context.access.customFaults.poll(custom, node),
+        ClusterAccess.LONG_ACTION_TIMEOUT,
         (sight, unused) -> {
           if (sight == null) {
             return null;
@@ -258,7 +259,7 @@ final class EffectProbes {
   private Probe<ClockReading> clock(String node) {
     return new Probe<>(
         () -> context.access.cluster.readClock(node),
-        ClusterAccess.ANSWERED_WITHIN,
+        ClusterAccess.QUERY_TIMEOUT,
         (reading, unused) ->
             reading == null ? null : clocks.contradiction(node, reading).orElse(""));
   }
@@ -267,17 +268,17 @@ final class EffectProbes {
    * Returns a probe of a node's disk. Half of the injected latency is enough, because a sync may
    * join one that is already in progress. No response is inconclusive.
    */
-  private Probe<DiskState> disk(String node, DiskState meant) {
+  private Probe<DiskState> disk(String node, DiskState expected) {
     return new Probe<>(
         () -> context.access.cluster.tryDisk(node),
-        ClusterAccess.ANSWERED_WITHIN.plus(meant.syncDelay().multipliedBy(4)),
+        ClusterAccess.QUERY_TIMEOUT.plus(expected.syncDelay().multipliedBy(4)),
         (seen, unused) ->
             seen == null
                 ? null
-                : seen.syncDelay().multipliedBy(2).compareTo(meant.syncDelay()) >= 0
-                        && seen.full() == meant.full()
-                        && seen.failing() == meant.failing()
-                        && seen.forgetful() == meant.forgetful()
+                : seen.syncDelay().multipliedBy(2).compareTo(expected.syncDelay()) >= 0
+                        && seen.full() == expected.full()
+                        && seen.failing() == expected.failing()
+                        && seen.forgetful() == expected.forgetful()
                     ? ""
                     : "the disk of " + node + " was " + seen);
   }
@@ -285,7 +286,7 @@ final class EffectProbes {
   private Probe<NodeCondition> condition(String node, NodeCondition expected) {
     return new Probe<>(
         () -> context.access.cluster.condition(node),
-        ClusterAccess.ANSWERED_WITHIN,
+        ClusterAccess.QUERY_TIMEOUT,
         (condition, error) ->
             condition == expected
                 ? ""

@@ -41,7 +41,7 @@ final class Evidence {
 
   private final Set<String> proven = new LinkedHashSet<>();
   private final Set<String> open = new HashSet<>();
-  private int asked;
+  private int probesSent;
   private boolean seen;
   private boolean over;
 
@@ -64,12 +64,12 @@ final class Evidence {
     this.context = context;
     this.found = found;
     this.messages = new AffectedMessages(fault, context.access.cluster);
-    this.gap = Comparators.min(duration.dividedBy(10), ClusterAccess.LOOK_EVERY);
+    this.gap = Comparators.min(duration.dividedBy(10), ClusterAccess.POLL_INTERVAL);
     this.effects = new EffectProbes(fault, duration, gap, context);
   }
 
   /** Sends a round of probes, and schedules further rounds until the fault is confirmed. */
-  void look() {
+  void poll() {
     if (over) {
       return;
     }
@@ -81,20 +81,20 @@ final class Evidence {
     }
     probes.keySet().removeAll(proven);
     probes.keySet().removeAll(open);
-    probes.forEach(this::ask);
-    nextRound = context.access.loop.after(gap.toNanos(), this::look);
+    probes.forEach(this::query);
+    nextRound = context.access.loop.after(gap.toNanos(), this::poll);
   }
 
   /** Probes one link or node. At most one probe per subject is outstanding. */
-  private <A> void ask(String subject, Probe<A> probe) {
+  private <A> void query(String subject, Probe<A> probe) {
     open.add(subject);
-    asked++;
+    probesSent++;
     context.access.call(
-        probe.question(),
+        probe.request(),
         probe.deadline(),
         (answer, error) -> {
           open.remove(subject);
-          String contradiction = probe.judge().contradiction(answer, error);
+          String contradiction = probe.check().contradiction(answer, error);
           if (contradiction != null && contradiction.isEmpty()) {
             prove(subject);
           } else if (contradiction != null) {
@@ -178,19 +178,19 @@ final class Evidence {
     return switch (effect()) {
       case EFFECTIVE ->
           effects.confirmation().isEmpty()
-              ? "seen by " + asked + " probes"
+              ? "seen by " + probesSent + " probes"
               : effects.confirmation();
       case PENDING -> "";
       case SKIPPED ->
           !effects.hindrances().isEmpty()
               ? String.join(", or ", effects.hindrances())
-              : asked == 0
+              : probesSent == 0
                   ? "there was no node and no link for it to touch"
-                  : "none of " + asked + " probes told anything of it";
+                  : "none of " + probesSent + " probes told anything of it";
       case INEFFECTIVE ->
           fault.fault().kind() instanceof CustomFault
               ? last // The custom probe's message already gives the reason.
-              : "not seen by " + asked + " probes; " + last;
+              : "not seen by " + probesSent + " probes; " + last;
     };
   }
 }

@@ -42,7 +42,7 @@ final class FailpointRun extends Step {
   }
 
   @Override
-  void strike() {
+  void begin() {
     if (state == State.WAITING) {
       state = State.ARMED;
       List<String> targets = step.fault().resolve(step.id(), context.access.roles, null).targets();
@@ -85,7 +85,7 @@ final class FailpointRun extends Step {
     context.access.cluster.disarm(step.id());
     ActiveFault down = kill;
     if (down == null) {
-      healed(Settled.WELL);
+      healed(Settled.OK);
     } else {
       context.reconciler.add(down, this::reportErrors);
       context.reconciler.remove(down, this::healed);

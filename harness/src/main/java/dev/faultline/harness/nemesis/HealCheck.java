@@ -23,7 +23,9 @@ final class HealCheck {
 
   /** A link or node that is not yet known to be healthy. */
   private record Subject(
-      String missing, Supplier<CompletionStage<Boolean>> isWell, Predicate<Visibility> isExcused) {}
+      String missing,
+      Supplier<CompletionStage<Boolean>> isHealthy,
+      Predicate<Visibility> isExcused) {}
 
   private final StepContext context;
   private final Set<Subject> subjects = new LinkedHashSet<>();
@@ -36,20 +38,20 @@ final class HealCheck {
    * Creates a check.
    *
    * @param links the links that must answer a probe
-   * @param cables the nodes that were disconnected and must answer a status query; if nodes report
-   *     no status, probing their links has to suffice
+   * @param reconnected the nodes that were disconnected and must answer a status query; if nodes
+   *     report no status, probing their links has to suffice
    * @param then receives the remaining problems; empty if everything is healthy
    */
   HealCheck(
       StepContext context,
       Collection<Link> links,
       Collection<String> nodes,
-      Collection<String> cables,
-      Duration patience,
+      Collection<String> reconnected,
+      Duration timeout,
       Consumer<List<String>> then) {
     this.context = context;
     this.then = then;
-    this.deadlineNanos = context.access.loop.nowNanos() + patience.toNanos();
+    this.deadlineNanos = context.access.loop.nowNanos() + timeout.toNanos();
     Cluster cluster = context.access.cluster;
     Set<String> exited = context.nodes.exited;
     for (Link link : new TreeSet<>(links)) {
@@ -58,7 +60,7 @@ final class HealCheck {
               link + " does not answer",
               () -> context.access.probe(link, 0).thenApply(unused -> true),
               visibility ->
-                  !visibility.isLeftAlone(link)
+                  !visibility.isUnaffected(link)
                       || exited.contains(link.from())
                       || exited.contains(link.to())));
     }
@@ -70,7 +72,7 @@ final class HealCheck {
               visibility -> exited.contains(node) || !visibility.runs(node)));
     }
     for (String node :
-        new TreeSet<>(cables).stream().filter(context.access::reportsStatus).toList()) {
+        new TreeSet<>(reconnected).stream().filter(context.access::reportsStatus).toList()) {
       subjects.add(
           new Subject(
               node + " does not say how it stands",
@@ -79,7 +81,7 @@ final class HealCheck {
     }
   }
 
-  void look() {
+  void poll() {
     Visibility visibility = new Visibility(context, "");
     subjects.removeIf(subject -> subject.isExcused().test(visibility));
     if (subjects.isEmpty() || context.access.loop.nowNanos() >= deadlineNanos) {
@@ -88,17 +90,17 @@ final class HealCheck {
     if (over) {
       return;
     }
-    List.copyOf(subjects).stream().filter(open::add).forEach(this::ask);
-    context.access.loop.after(ClusterAccess.LOOK_EVERY.toNanos(), this::look);
+    List.copyOf(subjects).stream().filter(open::add).forEach(this::query);
+    context.access.loop.after(ClusterAccess.POLL_INTERVAL.toNanos(), this::poll);
   }
 
-  private void ask(Subject subject) {
+  private void query(Subject subject) {
     context.access.call(
-        subject.isWell(),
-        ClusterAccess.ANSWERED_WITHIN,
-        (isWell, unused) -> {
+        subject.isHealthy(),
+        ClusterAccess.QUERY_TIMEOUT,
+        (isHealthy, unused) -> {
           open.remove(subject);
-          if (isWell != null && isWell) {
+          if (isHealthy != null && isHealthy) {
             subjects.remove(subject);
             if (subjects.isEmpty()) {
               finish();

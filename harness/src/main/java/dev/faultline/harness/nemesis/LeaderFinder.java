@@ -27,7 +27,7 @@ record LeaderFinder(ClusterAccess access) {
     for (String node : among) {
       access.call(
           () -> cluster.status(node),
-          ClusterAccess.ANSWERED_WITHIN,
+          ClusterAccess.QUERY_TIMEOUT,
           (status, unused) -> poll.answered(status));
     }
   }
@@ -83,7 +83,7 @@ record LeaderFinder(ClusterAccess access) {
       this.changed = changed;
     }
 
-    void ask() {
+    void query() {
       if (!over) {
         finder.find(this::answered);
       }
@@ -104,7 +104,7 @@ record LeaderFinder(ClusterAccess access) {
         changed.run();
         return;
       }
-      loop.after(INTERVAL.toNanos(), this::ask);
+      loop.after(INTERVAL.toNanos(), this::query);
     }
   }
 }

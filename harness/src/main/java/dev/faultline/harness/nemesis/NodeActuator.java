@@ -21,9 +21,9 @@ import org.jspecify.annotations.Nullable;
 final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
 
   /** An action on the node, with its name for error messages and a callback for its completion. */
-  private record Act(String name, Supplier<CompletionStage<Void>> call, Runnable done) {
+  private record Action(String name, Supplier<CompletionStage<Void>> call, Runnable done) {
 
-    Act(String name, Supplier<CompletionStage<Void>> call) {
+    Action(String name, Supplier<CompletionStage<Void>> call) {
       this(name, call, () -> {});
     }
 
@@ -31,7 +31,7 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
      * Returns whether completing this action requires the cluster's agreement, in which case a
      * timeout is not a harness failure.
      */
-    boolean takesAgreement() {
+    boolean needsConsensus() {
       return name.equals(JOIN);
     }
   }
@@ -82,34 +82,34 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
   }
 
   @Override
-  public void bring(NodeCondition wanted, Consumer<Settled> then) {
+  public void transitionTo(NodeCondition wanted, Consumer<Settled> then) {
     if (known == NodeCondition.RUNNING && wanted != NodeCondition.RUNNING) {
-      perform(acts(NodeCondition.RUNNING, wanted), wanted, then);
+      perform(actions(NodeCondition.RUNNING, wanted), wanted, then);
       return;
     }
     access.call(
         () -> cluster.condition(node),
-        ClusterAccess.ANSWERED_WITHIN,
+        ClusterAccess.QUERY_TIMEOUT,
         (reported, unused) -> {
           NodeCondition observed =
               reported == NodeCondition.EXITED && states.mayRestart(node)
                   ? NodeCondition.DOWN
                   : reported;
           if (observed != null) {
-            states.found.put(node, observed);
+            states.lastObserved.put(node, observed);
           }
-          perform(acts(observed, wanted), wanted, then);
+          perform(actions(observed, wanted), wanted, then);
         });
   }
 
-  private List<Act> acts(@Nullable NodeCondition observed, NodeCondition wanted) {
+  private List<Action> actions(@Nullable NodeCondition observed, NodeCondition wanted) {
     if (observed == NodeCondition.EXITED) {
       states.exited(node);
       return List.of();
     }
     if (wanted == NodeCondition.ABSENT) {
       left = true;
-      return observed == wanted ? List.of() : List.of(new Act(LEAVE, () -> cluster.leave(node)));
+      return observed == wanted ? List.of() : List.of(new Action(LEAVE, () -> cluster.leave(node)));
     }
     boolean isOut = left || observed == NodeCondition.ABSENT;
     if (isOut && wanted != NodeCondition.DOWN) {
@@ -118,11 +118,11 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     if (observed == wanted || observed == NodeCondition.ABSENT) {
       return List.of();
     }
-    Act kill = new Act(KILL, () -> cluster.kill(node));
-    Act pause = new Act("pause", () -> cluster.pause(node));
-    Act resume = new Act("resume", () -> cluster.resume(node));
-    Act start =
-        new Act(
+    Action kill = new Action(KILL, () -> cluster.kill(node));
+    Action pause = new Action("pause", () -> cluster.pause(node));
+    Action resume = new Action("resume", () -> cluster.resume(node));
+    Action start =
+        new Action(
             "start",
             () -> {
               listener.restarting(node);
@@ -144,9 +144,9 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
     };
   }
 
-  private List<Act> joining(NodeCondition wanted) {
-    Act join =
-        new Act(
+  private List<Action> joining(NodeCondition wanted) {
+    Action join =
+        new Action(
             JOIN,
             () -> cluster.join(node),
             () -> {
@@ -155,22 +155,22 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
               listener.restarted(node);
             });
     // A node whose removal was refused may be down or paused by another fault.
-    Act start = new Act("start", () -> cluster.start(node));
+    Action start = new Action("start", () -> cluster.start(node));
     return wanted == NodeCondition.PAUSED
-        ? List.of(join, start, new Act("pause", () -> cluster.pause(node)))
-        : List.of(join, start, new Act("resume", () -> cluster.resume(node)));
+        ? List.of(join, start, new Action("pause", () -> cluster.pause(node)))
+        : List.of(join, start, new Action("resume", () -> cluster.resume(node)));
   }
 
-  private void perform(List<Act> acts, NodeCondition wanted, Consumer<Settled> then) {
-    if (acts.isEmpty()) {
+  private void perform(List<Action> actions, NodeCondition wanted, Consumer<Settled> then) {
+    if (actions.isEmpty()) {
       known = wanted;
-      then.accept(Settled.WELL);
+      then.accept(Settled.OK);
       return;
     }
-    Act act = acts.getFirst();
+    Action act = actions.getFirst();
     access.call(
         act.call(),
-        ClusterAccess.DONE_WITHIN,
+        ClusterAccess.ACTION_TIMEOUT,
         (unused, error) -> {
           if (error != null) {
             known = null;
@@ -178,13 +178,13 @@ final class NodeActuator implements Reconciler.Actuator<NodeCondition> {
             return;
           }
           act.done().run();
-          perform(acts.subList(1, acts.size()), wanted, then);
+          perform(actions.subList(1, actions.size()), wanted, then);
         });
   }
 
-  private Settled outcomeOfFailed(Act act, Throwable error) {
-    if (act.takesAgreement() && StageFailure.isSilence(error)) {
-      return Settled.WELL; // Still in progress; later checks of the node reveal a problem.
+  private Settled outcomeOfFailed(Action act, Throwable error) {
+    if (act.needsConsensus() && StageFailure.isSilence(error)) {
+      return Settled.OK; // Still in progress; later checks of the node reveal a problem.
     }
     String message = node + ": " + act.name() + " failed: " + StageFailure.words(error);
     if (act.name().equals(KILL)) {

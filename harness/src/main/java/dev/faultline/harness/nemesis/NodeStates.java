@@ -24,7 +24,7 @@ final class NodeStates {
   final Set<String> exited = new HashSet<>();
 
   /** The state in which each node was last observed before an action changed it. */
-  final Map<String, NodeCondition> found = new HashMap<>();
+  final Map<String, NodeCondition> lastObserved = new HashMap<>();
 
   private final Set<String> upgraded = new LinkedHashSet<>();
 

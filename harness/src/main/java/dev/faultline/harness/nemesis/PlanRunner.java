@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  */
 public final class PlanRunner {
 
-  private static final long EFFECT_LOOKED_FOR_EVERY = Duration.ofMillis(20).toNanos();
+  private static final long EFFECT_POLL_NANOS = Duration.ofMillis(20).toNanos();
 
   private final Scheduler loop;
   private final Cluster cluster;
@@ -46,7 +46,7 @@ public final class PlanRunner {
   private final Map<String, Step> runs = new LinkedHashMap<>();
 
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
-  private List<String> failedActs = List.of();
+  private List<String> failedActions = List.of();
 
   private final List<CompletableFuture<List<String>>> awaitingHeal = new ArrayList<>();
 
@@ -112,7 +112,7 @@ public final class PlanRunner {
       add(step.fault().action() instanceof ChangeAndRestart ? restarts.create(step) : create(step));
     }
     if (plan.waitsForLeaderChange()) {
-      watch.ask();
+      watch.query();
     }
     finishIfAllEnded();
     return finished.minimalCompletionStage();
@@ -122,21 +122,21 @@ public final class PlanRunner {
    * Immediately starts a step that is not part of the plan. Must be called on the loop.
    *
    * @param step the step to start; its trigger is ignored
-   * @return a stage that completes on the loop once the fault's effect is known or {@code patience}
+   * @return a stage that completes on the loop once the fault's effect is known or {@code timeout}
    *     has elapsed
    */
-  public CompletionStage<FaultRecord> strike(FaultStep step, Duration patience) {
+  public CompletionStage<FaultRecord> strike(FaultStep step, Duration timeout) {
     Step run = create(step);
     runs.put(step.id(), run);
-    run.strike();
+    run.begin();
     CompletableFuture<FaultRecord> known = new CompletableFuture<>();
-    awaitEffect(run, loop.nowNanos() + patience.toNanos(), known);
+    awaitEffect(run, loop.nowNanos() + timeout.toNanos(), known);
     return known.minimalCompletionStage();
   }
 
   private void add(Step run) {
     runs.put(run.step.id(), run);
-    context.triggers.add(run.step.trigger(), run::strike);
+    context.triggers.add(run.step.trigger(), run::begin);
   }
 
   private Step create(FaultStep step) {
@@ -152,7 +152,7 @@ public final class PlanRunner {
     if (seen || run.ended() || loop.nowNanos() >= deadlineNanos) {
       known.complete(run.record());
     } else {
-      loop.after(EFFECT_LOOKED_FOR_EVERY, () -> awaitEffect(run, deadlineNanos, known));
+      loop.after(EFFECT_POLL_NANOS, () -> awaitEffect(run, deadlineNanos, known));
     }
   }
 
@@ -203,8 +203,8 @@ public final class PlanRunner {
    * Returns the actions of the last {@link #healAll} that failed, as opposed to those that
    * succeeded but whose effect was not observed. Must be called on the loop.
    */
-  public List<String> failedActs() {
-    return failedActs;
+  public List<String> failedActions() {
+    return failedActions;
   }
 
   private void heal(CompletableFuture<List<String>> result) {
@@ -230,25 +230,25 @@ public final class PlanRunner {
   }
 
   private void checkEverything(List<String> errors) {
-    failedActs = List.copyOf(errors);
+    failedActions = List.copyOf(errors);
     new HealCheck(
             context,
             linksThatCanBreak(),
             cluster.nodes(),
             Set.of(),
-            ClusterAccess.HEALED_WITHIN,
+            ClusterAccess.HEAL_TIMEOUT,
             missing -> {
-              List<String> troubles = new ArrayList<>(errors);
-              troubles.addAll(missing);
+              List<String> problems = new ArrayList<>(errors);
+              problems.addAll(missing);
               context.nodes.exited.stream()
                   .filter(node -> !context.nodes.mayRefuse(node))
                   .sorted()
-                  .forEach(node -> troubles.add(node + " has exited"));
+                  .forEach(node -> problems.add(node + " has exited"));
               List<CompletableFuture<List<String>>> waiters = List.copyOf(awaitingHeal);
               awaitingHeal.clear();
-              waiters.forEach(waiter -> waiter.complete(List.copyOf(troubles)));
+              waiters.forEach(waiter -> waiter.complete(List.copyOf(problems)));
             })
-        .look();
+        .poll();
   }
 
   /** Runs {@code task} after {@code delay}, unless all faults are healed first. */

@@ -18,7 +18,7 @@ final class Reconciler<S> {
      * Makes one attempt to bring the subject into {@code wanted}, and calls {@code then} exactly
      * once with the outcome.
      */
-    void bring(S wanted, Consumer<Settled> then);
+    void transitionTo(S wanted, Consumer<Settled> then);
   }
 
   private final Actuator<S> actuator;
@@ -37,7 +37,7 @@ final class Reconciler<S> {
    * Sets the desired state, and calls {@code then} with the outcome of the attempt that serves this
    * request.
    */
-  void want(S state, Consumer<Settled> then) {
+  void reconcileTo(S state, Consumer<Settled> then) {
     used = true;
     wanted = state;
     waiting.add(then);
@@ -58,7 +58,7 @@ final class Reconciler<S> {
     busy = true;
     List<Consumer<Settled>> served = waiting;
     waiting = new ArrayList<>();
-    actuator.bring(
+    actuator.transitionTo(
         wanted,
         settled -> {
           busy = false;
@@ -77,7 +77,7 @@ final class Reconciler<S> {
   record Settled(List<String> errors, List<String> defects, long skewNanos) {
 
     /** A successful outcome in which no link changed. */
-    static final Settled WELL = new Settled(List.of(), 0);
+    static final Settled OK = new Settled(List.of(), 0);
 
     Settled {
       errors = List.copyOf(errors);

@@ -71,7 +71,7 @@ final class RestartRun extends Step {
   }
 
   @Override
-  void strike() {
+  void begin() {
     if (state != State.WAITING) {
       return;
     }
@@ -83,7 +83,7 @@ final class RestartRun extends Step {
   void takeTurn() {
     context.access.call(
         () -> context.access.cluster.condition(node),
-        ClusterAccess.ANSWERED_WITHIN,
+        ClusterAccess.QUERY_TIMEOUT,
         (condition, unused) -> {
           if (state != State.QUEUED) {
             return;
@@ -120,14 +120,14 @@ final class RestartRun extends Step {
         settled ->
             context.access.call(
                 () -> context.access.cluster.terminate(node),
-                ClusterAccess.DONE_WITHIN,
+                ClusterAccess.ACTION_TIMEOUT,
                 (unused, unused2) -> awaitShutdown(deadlineNanos)));
   }
 
   private void awaitShutdown(long deadlineNanos) {
     context.access.call(
         () -> context.access.cluster.condition(node),
-        ClusterAccess.ANSWERED_WITHIN,
+        ClusterAccess.QUERY_TIMEOUT,
         (condition, unused) -> {
           if (condition == NodeCondition.DOWN || condition == NodeCondition.EXITED) {
             kill();
@@ -167,7 +167,7 @@ final class RestartRun extends Step {
     if (damaging == null) {
       context.access.call(
           () -> context.access.cluster.install(node, isForward()),
-          ClusterAccess.APPLIED_WITHIN,
+          ClusterAccess.LONG_ACTION_TIMEOUT,
           (unused, error) -> {
             if (error == null) {
               context.nodes.installed(node, isForward());
@@ -179,7 +179,7 @@ final class RestartRun extends Step {
     }
     context.access.call(
         () -> context.access.cluster.corrupt(node, damaging),
-        ClusterAccess.APPLIED_WITHIN,
+        ClusterAccess.LONG_ACTION_TIMEOUT,
         (damage, error) -> {
           if (damage != null && damage.isPresent()) {
             context.nodes.damaged(node, damage.get());

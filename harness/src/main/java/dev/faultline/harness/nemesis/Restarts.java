@@ -85,7 +85,7 @@ public final class Restarts {
         () ->
             context.access.call(
                 () -> context.access.cluster.backUp(node, corruption),
-                ClusterAccess.APPLIED_WITHIN,
+                ClusterAccess.LONG_ACTION_TIMEOUT,
                 (unused, error) -> {
                   if (error != null) {
                     context.log.trouble(
@@ -130,7 +130,7 @@ public final class Restarts {
     if (lacksWrite && !nodes.hasCrashed() && !newVersionTookNoWrite) {
       if (context.access.loop.nowNanos() < deadlineNanos) {
         context.access.loop.after(
-            ClusterAccess.LOOK_EVERY.toNanos(), () -> awaitWrite(rollback, deadlineNanos));
+            ClusterAccess.POLL_INTERVAL.toNanos(), () -> awaitWrite(rollback, deadlineNanos));
         return;
       }
       newVersionTookNoWrite = true;
@@ -197,13 +197,13 @@ public final class Restarts {
     }
     context.access.call(
         () -> isReady(node),
-        ClusterAccess.ANSWERED_WITHIN.multipliedBy(2),
+        ClusterAccess.QUERY_TIMEOUT.multipliedBy(2),
         (isReady, unused) -> {
           if (Boolean.TRUE.equals(isReady)) {
             queryVersion(node, then);
           } else {
             context.access.loop.after(
-                ClusterAccess.LOOK_EVERY.toNanos(), () -> pollReady(node, deadlineNanos, then));
+                ClusterAccess.POLL_INTERVAL.toNanos(), () -> pollReady(node, deadlineNanos, then));
           }
         });
   }
@@ -220,7 +220,7 @@ public final class Restarts {
     boolean isUpgraded = nodes.isUpgraded(node);
     context.access.call(
         () -> context.access.cluster.version(node),
-        ClusterAccess.ANSWERED_WITHIN.multipliedBy(2),
+        ClusterAccess.QUERY_TIMEOUT.multipliedBy(2),
         (version, unused) -> {
           if (version != null && version.isPresent() && isUpgraded == nodes.isUpgraded(node)) {
             context.log.version(node, isUpgraded, version);
@@ -244,9 +244,9 @@ public final class Restarts {
               new FaultStep(
                   "refusal-" + refusals,
                   new Trigger.At(Duration.ZERO),
-                  ClusterAccess.LOOK_EVERY,
+                  ClusterAccess.POLL_INTERVAL,
                   forward))
-          .strike();
+          .begin();
     }
     return isRefusal;
   }

@@ -27,7 +27,7 @@ abstract sealed class Step permits StepRun, CallFaultRun, RestartRun, FailpointR
   }
 
   /** Begins the step, unless it has already begun or ended. */
-  abstract void strike();
+  abstract void begin();
 
   /** Ends the step because all faults are being healed. The caller restores the links and nodes. */
   abstract void abort();

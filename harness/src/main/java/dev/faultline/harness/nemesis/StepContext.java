@@ -22,7 +22,7 @@ final class StepContext {
   final Runnable onStepEnd;
 
   /** The fault kinds that have been observed to take effect at least once. */
-  final Set<FaultKind> seen = new HashSet<>();
+  final Set<FaultKind> effectiveKinds = new HashSet<>();
 
   /** The number of client writes that the system has acknowledged so far. */
   long acknowledgedWrites;
@@ -47,7 +47,7 @@ final class StepContext {
 
           @Override
           public void restarted(String node) {
-            access.unheard.add(node);
+            access.silentSinceRestart.add(node);
             nodes.restarted(node);
             triggers.observed(new Trigger.NodeRestarted(node));
           }

@@ -52,11 +52,11 @@ final class StepRun extends Step {
 
   StepRun(FaultStep step, StepContext context) {
     super(step, context);
-    this.targets = new TargetLookup(step, context, this::putInPlace, this::skip);
+    this.targets = new TargetLookup(step, context, this::inject, this::skip);
   }
 
   @Override
-  void strike() {
+  void begin() {
     if (state != State.WAITING) {
       return;
     }
@@ -64,7 +64,7 @@ final class StepRun extends Step {
     targets.find();
   }
 
-  private void putInPlace(ActiveFault fault, String found) {
+  private void inject(ActiveFault fault, String found) {
     state = State.ACTIVE;
     active = fault;
     record = new FaultRecord(step.id(), step.fault(), fault.targets(), Effect.PENDING, found);
@@ -74,7 +74,7 @@ final class StepRun extends Step {
       return;
     }
     context.log.started(record);
-    fault.targets().forEach(context.nodes.found::remove);
+    fault.targets().forEach(context.nodes.lastObserved::remove);
     setTimer(step.duration(), this::timeIsUp);
     context.reconciler.add(
         fault,
@@ -83,12 +83,12 @@ final class StepRun extends Step {
           if (state != State.ACTIVE) {
             return;
           }
-          if (!settled.errors().isEmpty() && isForTheClusterToAllow()) {
-            takeAway("the cluster did not agree");
+          if (!settled.errors().isEmpty() && isMembershipChange()) {
+            remove("the cluster did not agree");
             return;
           }
           if (overtime && !settled.errors().isEmpty()) {
-            takeAway(""); // Applying the fault used up its duration and then failed.
+            remove(""); // Applying the fault used up its duration and then failed.
             return;
           }
           if (settled.errors().isEmpty()) {
@@ -102,7 +102,7 @@ final class StepRun extends Step {
           if (isLate) {
             beginOvertime();
           }
-          look(fault);
+          poll(fault);
           step.until().ifPresent(condition -> await(condition, fault));
           context.triggers.observed(new Trigger.FaultStarted(step.id()));
         });
@@ -162,8 +162,8 @@ final class StepRun extends Step {
     return state == State.ACTIVE ? record.targets() : List.of();
   }
 
-  private void look(ActiveFault fault) {
-    Evidence looking =
+  private void poll(ActiveFault fault) {
+    Evidence collecting =
         new Evidence(
             fault,
             step.duration(),
@@ -171,18 +171,18 @@ final class StepRun extends Step {
             seen -> {
               conclude(seen.effect(), seen.detail());
               if (overtime) {
-                takeAway("");
+                remove("");
               }
             });
-    evidence = looking;
-    looking.look();
+    evidence = collecting;
+    collecting.poll();
   }
 
   private void timeIsUp() {
-    if (state == State.ACTIVE && mustStillBeSeen(evidence)) {
+    if (state == State.ACTIVE && needsConfirmation(evidence)) {
       beginOvertime();
     } else {
-      takeAway("");
+      remove("");
     }
   }
 
@@ -196,36 +196,36 @@ final class StepRun extends Step {
    * removal would have to wait for them anyway.
    */
   private void overtimeIsUp() {
-    if (evidence == null && !isForTheClusterToAllow()) {
+    if (evidence == null && !isMembershipChange()) {
       isLate = true;
     } else {
-      takeAway("");
+      remove("");
     }
   }
 
-  private boolean mustStillBeSeen(@Nullable Evidence looked) {
-    return looked == null
-        || looked.isContradicted()
-        || (looked.hasSeenNothing() && !context.seen.contains(step.fault().kind()));
+  private boolean needsConfirmation(@Nullable Evidence collected) {
+    return collected == null
+        || collected.isContradicted()
+        || (collected.hasSeenNothing() && !context.effectiveKinds.contains(step.fault().kind()));
   }
 
-  private void takeAway(String why) {
+  private void remove(String why) {
     ActiveFault fault = active;
     if (state != State.ACTIVE || fault == null) {
       return;
     }
     state = State.HEALING;
-    Evidence looked = evidence;
-    if (looked == null) {
+    Evidence collected = evidence;
+    if (collected == null) {
       conclude(
-          why.isEmpty() && !isForTheClusterToAllow() ? Effect.INEFFECTIVE : Effect.SKIPPED,
+          why.isEmpty() && !isMembershipChange() ? Effect.INEFFECTIVE : Effect.SKIPPED,
           "it was not in place before its time was up");
-    } else if (looked.effect() == Effect.PENDING) {
-      looked.stop();
-      if (looked.isSeenByProbes()) {
-        conclude(looked.effect(), looked.detail());
+    } else if (collected.effect() == Effect.PENDING) {
+      collected.stop();
+      if (collected.isSeenByProbes()) {
+        conclude(collected.effect(), collected.detail());
       } else { // The schedule of later faults depends on probes only, in simulation too.
-        note(looked.effect(), looked.detail());
+        note(collected.effect(), collected.detail());
       }
     }
     note(record.effect(), why);
@@ -237,7 +237,7 @@ final class StepRun extends Step {
         fault,
         settled -> {
           settled.defects().forEach(context.log::removalFailed);
-          takenAway(fault, settled.errors());
+          onRemoved(fault, settled.errors());
         });
   }
 
@@ -245,37 +245,38 @@ final class StepRun extends Step {
    * Returns whether this is a membership change. That needs a majority of the members, which other
    * faults may prevent.
    */
-  private boolean isForTheClusterToAllow() {
+  private boolean isMembershipChange() {
     return step.fault().kind() == StandardFault.MEMBER;
   }
 
-  private void takenAway(ActiveFault fault, List<String> errors) {
+  private void onRemoved(ActiveFault fault, List<String> errors) {
     if (state != State.HEALING) {
       return;
     }
     errors.forEach(this::reportProblem);
-    if (record.effect() != Effect.EFFECTIVE && wasFoundAsMeant(fault)) {
+    if (record.effect() != Effect.EFFECTIVE && wasInExpectedCondition(fault)) {
       record = record.with(Effect.EFFECTIVE, "seen when its nodes were brought back");
-      context.seen.add(step.fault().kind());
+      context.effectiveKinds.add(step.fault().kind());
     }
     reportStopped();
     new HealCheck(
             context,
             fault.observedLinks(context.access.cluster.nodes()),
             brokenNodes(fault),
-            fault.unplugged(),
-            ClusterAccess.HEALED_WITHIN,
+            fault.disconnected(),
+            ClusterAccess.HEAL_TIMEOUT,
             this::checked)
-        .look();
+        .poll();
   }
 
   /**
    * Returns whether every target was still in the state that this fault imposes when it was
    * restored. If so, the fault was effective, however briefly.
    */
-  private boolean wasFoundAsMeant(ActiveFault fault) {
+  private boolean wasInExpectedCondition(ActiveFault fault) {
     return step.fault().action().symptom() instanceof Symptom.Condition(NodeCondition condition)
-        && fault.targets().stream().allMatch(node -> context.nodes.found.get(node) == condition);
+        && fault.targets().stream()
+            .allMatch(node -> context.nodes.lastObserved.get(node) == condition);
   }
 
   private static List<String> brokenNodes(ActiveFault fault) {
@@ -296,7 +297,7 @@ final class StepRun extends Step {
     switch (state) {
       case WAITING -> abortBeforeStart();
       case LOOKING_UP -> abortLookup(targets);
-      case ACTIVE -> takeAway("cut short by the end of the main phase");
+      case ACTIVE -> remove("cut short by the end of the main phase");
       case PERFORMING -> performed(Effect.EFFECTIVE, "the main phase ended before it finished");
       case HEALING, ENDED -> {}
     }
@@ -309,7 +310,7 @@ final class StepRun extends Step {
 
   private void conclude(Effect effect, String detail) {
     if (effect == Effect.EFFECTIVE) {
-      context.seen.add(step.fault().kind());
+      context.effectiveKinds.add(step.fault().kind());
     }
     note(effect, detail);
   }

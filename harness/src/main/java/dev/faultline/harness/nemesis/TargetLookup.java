@@ -69,15 +69,16 @@ final class TargetLookup {
 
   void find() {
     if (step.fault().needsLeader()) {
-      Duration patience = isFirstAtItsTime() ? FIRST_LEADER_WITHIN : LEADER_WITHIN;
-      findLeader(context.access.loop.nowNanos() + patience.toNanos());
+      Duration timeout = isFirstTimedOfKind() ? FIRST_LEADER_WITHIN : LEADER_WITHIN;
+      findLeader(context.access.loop.nowNanos() + timeout.toNanos());
     } else {
-      lookAtTargets(null);
+      resolveTargets(null);
     }
   }
 
-  private boolean isFirstAtItsTime() {
-    return step.trigger() instanceof Trigger.At && !context.seen.contains(step.fault().kind());
+  private boolean isFirstTimedOfKind() {
+    return step.trigger() instanceof Trigger.At
+        && !context.effectiveKinds.contains(step.fault().kind());
   }
 
   private void findLeader(long deadlineNanos) {
@@ -88,10 +89,10 @@ final class TargetLookup {
             return;
           }
           if (leader != null) {
-            lookAtTargets(leader);
+            resolveTargets(leader);
           } else if (context.access.loop.nowNanos() < deadlineNanos) {
             context.access.loop.after(
-                ClusterAccess.LOOK_EVERY.toNanos(), () -> findLeader(deadlineNanos));
+                ClusterAccess.POLL_INTERVAL.toNanos(), () -> findLeader(deadlineNanos));
           } else {
             missed.accept(List.of(), "no leader was found");
           }
@@ -102,7 +103,7 @@ final class TargetLookup {
    * Resolves the targets. For a kill, a pause or a custom fault, first checks which of them are in
    * a suitable state.
    */
-  private void lookAtTargets(@Nullable NodeStatus leader) {
+  private void resolveTargets(@Nullable NodeStatus leader) {
     if (cancelled) {
       return;
     }
@@ -130,7 +131,7 @@ final class TargetLookup {
     for (String node : hit) {
       context.access.call(
           () -> context.access.cluster.condition(node),
-          ClusterAccess.ANSWERED_WITHIN,
+          ClusterAccess.QUERY_TIMEOUT,
           (condition, unused) -> {
             if (condition != null) {
               conditions.put(node, condition);
@@ -149,7 +150,7 @@ final class TargetLookup {
    * triggered by an event, for which milliseconds matter.
    */
   private void awaitAnswers(ActiveFault fault, String leading) {
-    if (waited || !isFirstAtItsTime()) {
+    if (waited || !isFirstTimedOfKind()) {
       found.accept(fault, leading);
       return;
     }
@@ -158,14 +159,14 @@ final class TargetLookup {
             context,
             fault.observedLinks(context.access.cluster.nodes()),
             Set.of(),
-            fault.unplugged(),
+            fault.disconnected(),
             step.duration(),
             unused -> {
               if (!cancelled) {
                 find(); // The leader may have changed meanwhile.
               }
             })
-        .look();
+        .poll();
   }
 
   private void hitThoseAlive(

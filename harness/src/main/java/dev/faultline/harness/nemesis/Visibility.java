@@ -45,7 +45,7 @@ final class Visibility {
   }
 
   /** Returns whether a probe of the link should be answered and no other fault affects its path. */
-  boolean isLeftAlone(Link link) {
+  boolean isUnaffected(Link link) {
     return cluster.probePath(link).stream()
             .allMatch(on ->
                 !links.getOrDefault(on, LinkState.HEALTHY).cut()
@@ -67,7 +67,7 @@ final class Visibility {
   }
 
   /** Returns the maximum delay that other faults can add to a probe of the link. */
-  Duration latenessByOthers(Link link) {
+  Duration delayByOtherFaults(Link link) {
     return othersOn(link)
         .map(state -> state.latency().plus(state.jitter()).plus(state.stall()))
         .reduce(Duration.ZERO, Duration::plus);

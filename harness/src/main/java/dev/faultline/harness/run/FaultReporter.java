@@ -125,12 +125,12 @@ final class FaultReporter implements FaultLog {
       listener.injecting();
     }
     halted.started(fault);
-    active.put(fault.id(), words(fault));
+    active.put(fault.id(), label(fault));
     record("start", describe(fault));
     screen.accept(
         maintenance.contains(fault.id())
             ? "maintenance started: " + operation(fault)
-            : "fault injected: " + words(fault));
+            : "fault injected: " + label(fault));
   }
 
   @Override
@@ -211,7 +211,7 @@ final class FaultReporter implements FaultLog {
     return new Json.Obj(value);
   }
 
-  private static String words(FaultRecord fault) {
+  private static String label(FaultRecord fault) {
     String description = fault.fault().action().description();
     return (fault.fault().name() + " " + String.join(",", fault.targets())).strip()
         + (description.isEmpty() ? "" : " (" + description + ")");
@@ -226,11 +226,11 @@ final class FaultReporter implements FaultLog {
       return "fault ended: " + fault.detail();
     }
     if (fault.effect() == Effect.EFFECTIVE && fault.fault().action() instanceof ChangeAndRestart) {
-      return "node restarted: " + words(fault); // Its change stays.
+      return "node restarted: " + label(fault); // Its change stays.
     }
     return fault.effect() == Effect.EFFECTIVE
-        ? "fault healed: " + words(fault)
-        : "fault ended: " + words(fault) + ", " + fault.effect().word() + reason(fault);
+        ? "fault healed: " + label(fault)
+        : "fault ended: " + label(fault) + ", " + fault.effect().word() + reason(fault);
   }
 
   private static String reason(FaultRecord fault) {

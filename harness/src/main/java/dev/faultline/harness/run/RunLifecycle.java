@@ -415,7 +415,7 @@ final class RunLifecycle {
           List<String> left =
               failure == null ? failures : List.of(String.valueOf(failure.getMessage()));
           left.forEach(this::announce);
-          if (failure != null || !nemesis.failedActs().isEmpty()) {
+          if (failure != null || !nemesis.failedActions().isEmpty()) {
             // The system is not to blame if it cannot recover from a fault that is still active.
             stopNow("not everything could be healed: " + left.getFirst());
           }

@@ -83,7 +83,7 @@ public record FaultSettings(
    * Returns whether faults are off by default. An existing cluster gets faults only on explicit
    * request.
    */
-  private static boolean isLeftAlone(GivenOptions all) {
+  private static boolean isOffByDefault(GivenOptions all) {
     return all.text(FaultSettings.FAULTS).isEmpty()
         && ClusterSettings.CLUSTER.read(all) == ClusterKind.EXISTING;
   }
@@ -102,7 +102,7 @@ public record FaultSettings(
               "partition,kill,pause",
               "Comma-separated faults to inject, or none. See 'list faults'. A fault may name a role, a node or a link, as in kill:db or slow:app-db.",
               (given, all) ->
-                  all.leavesBlank(FaultSettings.FAULTS) || isLeftAlone(all)
+                  all.leavesBlank(FaultSettings.FAULTS) || isOffByDefault(all)
                       ? List.of()
                       : specs(given, all),
               kinds -> kinds.isEmpty() ? NONE : kinds.toString())
@@ -214,17 +214,17 @@ public record FaultSettings(
     List<FaultSpec> specs = parseFaults(given.text());
     Optional<FaultSpec> custom =
         specs.stream().filter(spec -> spec.kind() instanceof CustomFault).findFirst();
-    if (custom.isPresent() && !mayBringFaults(all)) {
+    if (custom.isPresent() && !mayHaveCustomFaults(all)) {
       new SupportedFaults(1, Set.of()).require(custom.get());
     }
-    if (specs.stream().anyMatch(spec -> !spec.target().isEmpty()) && !mayBringFaults(all)) {
+    if (specs.stream().anyMatch(spec -> !spec.target().isEmpty()) && !mayHaveCustomFaults(all)) {
       Roles nodes = Roles.single(ClusterSettings.nodeNames(ClusterSettings.NODES.read(all)));
       specs.forEach(spec -> FaultScope.of(spec, nodes));
     }
     return specs;
   }
 
-  private static boolean mayBringFaults(GivenOptions all) {
+  private static boolean mayHaveCustomFaults(GivenOptions all) {
     String system = ClusterSettings.SYSTEM.read(all);
     if (!ClusterSettings.PLUGIN.read(all).isEmpty()
         || system.contains(".")

@@ -327,7 +327,7 @@ class ClusterFaultsTest {
     CompletableFuture<List<String>> healed = runner.healAll().toCompletableFuture();
     loop.runFor(Duration.ofMinutes(1));
     assertThat(healed).isCompleted();
-    assertThat(runner.failedActs()).containsExactly("frost: no permission to mend");
+    assertThat(runner.failedActions()).containsExactly("frost: no permission to mend");
   }
 
   @Test

@@ -79,7 +79,7 @@ class FaultedNodesTest extends PlansOnACluster {
     CompletableFuture<List<String>> healed = runner.healAll().toCompletableFuture();
     loop.runFor(Duration.ofMinutes(5));
     assertThat(healed.join()).contains("n2 is not seen to run");
-    assertThat(runner.failedActs()).isEmpty();
+    assertThat(runner.failedActions()).isEmpty();
   }
 
   @Test

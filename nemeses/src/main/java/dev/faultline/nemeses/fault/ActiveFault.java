@@ -53,7 +53,7 @@ public record ActiveFault(
     return condition() == NodeCondition.RUNNING ? List.of() : targets;
   }
 
-  public List<String> unplugged() {
+  public List<String> disconnected() {
     return hitBy(StandardFault.DISCONNECT);
   }
 
@@ -77,7 +77,7 @@ public record ActiveFault(
   public Set<Link> observedLinks(List<String> cluster) {
     Set<Link> observed = new LinkedHashSet<>(links.keySet());
     Fault.allLinks(cluster).stream()
-        .filter(link -> unplugged().contains(link.from()) || unplugged().contains(link.to()))
+        .filter(link -> disconnected().contains(link.from()) || disconnected().contains(link.to()))
         .forEach(observed::add);
     return observed;
   }

@@ -88,8 +88,8 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
   }
 
   /** Returns whether any fault keeps {@code node} disconnected, whether or not it is running. */
-  public boolean unplugged(String node) {
-    return byId.values().stream().anyMatch(fault -> fault.unplugged().contains(node));
+  public boolean disconnected(String node) {
+    return byId.values().stream().anyMatch(fault -> fault.disconnected().contains(node));
   }
 
   /** Returns whether an active fault may have made {@code node} exit. */
@@ -120,7 +120,7 @@ public record ActiveFaults(SortedMap<String, ActiveFault> byId) {
   public boolean answers(String node) {
     return condition(node) == NodeCondition.RUNNING
         && !mayHaveCrashed(node)
-        && !unplugged(node)
+        && !disconnected(node)
         && !disk(node).refuses();
   }
 }

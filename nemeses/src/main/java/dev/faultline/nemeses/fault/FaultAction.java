@@ -394,7 +394,7 @@ public sealed interface FaultAction {
 
     @Override
     public String description() {
-      return failpoint.place();
+      return failpoint.describeCall();
     }
   }
 

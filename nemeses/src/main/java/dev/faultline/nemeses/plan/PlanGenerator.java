@@ -238,8 +238,8 @@ public final class PlanGenerator {
     return others.get(random.nextInt(others.size()));
   }
 
-  private void add(long startNanos, long stayNanos, Fault fault) {
-    long stay = Math.max(MIN_DURATION.toNanos(), Math.min(stayNanos, endNanos - startNanos));
+  private void add(long startNanos, long durationNanos, Fault fault) {
+    long stay = Math.max(MIN_DURATION.toNanos(), Math.min(durationNanos, endNanos - startNanos));
     steps.add(new FaultStep("", new Trigger.At(millis(startNanos)), millis(stay), fault));
   }
 

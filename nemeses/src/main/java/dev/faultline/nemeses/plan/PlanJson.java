@@ -80,11 +80,15 @@ public final class PlanJson {
               .toList();
       String hint = NearestName.hint(e.getPropertyName(), known);
       throw new PlanException(
-          place(source, location(json, e)) + "unknown key '" + e.getPropertyName() + "'" + hint,
+          errorPrefix(source, location(json, e))
+              + "unknown key '"
+              + e.getPropertyName()
+              + "'"
+              + hint,
           "Valid keys: " + String.join(", ", known) + ".");
     } catch (JacksonException e) {
       throw new PlanException(
-          place(source, e.getLocation()) + e.getOriginalMessage(),
+          errorPrefix(source, e.getLocation()) + e.getOriginalMessage(),
           "Correct the file, or generate a new plan.");
     }
     // Jackson gives null for the text "null".
@@ -105,7 +109,7 @@ public final class PlanJson {
     return new FaultPlan(steps);
   }
 
-  private static String place(String source, @Nullable TokenStreamLocation location) {
+  private static String errorPrefix(String source, @Nullable TokenStreamLocation location) {
     return location == null || location.getLineNr() < 1
         ? source + ": "
         : source + ":" + location.getLineNr() + ":" + location.getColumnNr() + ": ";

@@ -234,10 +234,11 @@ record Situation(List<Part> parts) {
     return REST + parts.stream().mapToDouble(part -> part.begins() + part.stays()).max().orElse(0);
   }
 
-  List<Fault> draw(FaultGenerator drawer, List<String> nodes) {
+  List<Fault> draw(FaultGenerator generator, List<String> nodes) {
     List<Fault> faults = new ArrayList<>();
     for (Part part : parts) {
-      faults.add(part.onTheOthers() ? onTheOthers(part, faults, nodes) : drawer.draw(part.fault()));
+      faults.add(
+          part.onTheOthers() ? onTheOthers(part, faults, nodes) : generator.draw(part.fault()));
     }
     return faults;
   }

@@ -37,7 +37,7 @@ record StepForm(
     @Nullable String id,
     @Nullable String at,
     @Nullable AfterForm after,
-    @JsonProperty("for") @Nullable String stay,
+    @JsonProperty("for") @Nullable String length,
     @Nullable String until,
     @Nullable String fault,
     @Nullable List<String> nodes,
@@ -131,7 +131,7 @@ record StepForm(
       return new FaultStep(
           name,
           trigger(),
-          HumanDuration.parse(required(stay, "for", named)),
+          HumanDuration.parse(required(length, "for", named)),
           fault(named),
           Optional.ofNullable(until).map(EndCondition::parse));
     } catch (PlanException e) {
@@ -156,8 +156,8 @@ record StepForm(
             : spec.kind();
     Fault restored =
         new Fault(action(kind, variant.get(), where), variant.get(), named, spec.target());
-    rejectForeign(restored.action(), spec);
-    rejectForeign(clocks(), restored.clock(), spec);
+    rejectInapplicable(restored.action(), spec);
+    rejectInapplicable(clocks(), restored.clock(), spec);
     return restored;
   }
 
@@ -243,13 +243,13 @@ record StepForm(
   /**
    * Rejects keys that do not apply to the step's fault, which are as misleading as misspelled ones.
    */
-  private static void rejectForeign(ClockState written, ClockState taken, FaultSpec spec) {
+  private static void rejectInapplicable(ClockState written, ClockState taken, FaultSpec spec) {
     same("ahead", written.ahead(), taken.ahead(), spec);
     same("period", written.period(), taken.period(), spec);
     same("rate", written.rate(), taken.rate(), spec);
   }
 
-  private void rejectForeign(FaultAction action, FaultSpec spec) {
+  private void rejectInapplicable(FaultAction action, FaultSpec spec) {
     LinkState written = links();
     LinkState taken = action.linkState();
     same(

@@ -67,14 +67,14 @@ class ActiveFaultsTest {
   void anUnpluggedNodeStaysSoWhateverItsProcessDoes() {
     ActiveFault disconnect = active("d", new Fault(DISCONNECT, Target.ONE, List.of("n1")));
     ActiveFaults both = ActiveFaults.NONE.with(kill("k", "n1")).with(disconnect);
-    assertThat(both.unplugged("n1")).isTrue();
+    assertThat(both.disconnected("n1")).isTrue();
     assertThat(both.condition("n1")).isEqualTo(NodeCondition.DOWN);
     ActiveFaults started = both.without("k");
     assertThat(started.condition("n1")).isEqualTo(NodeCondition.RUNNING);
     assertThat(started.answers("n1")).isFalse();
     assertThat(started.answers("n2")).isTrue();
     assertThat(started.links()).isEmpty();
-    assertThat(both.without("d").unplugged("n1")).isFalse();
+    assertThat(both.without("d").disconnected("n1")).isFalse();
     assertThat(disconnect.observedLinks(NODES)).hasSize(8).contains(LINK);
   }
 
@@ -132,7 +132,7 @@ class ActiveFaultsTest {
       assertThat(set.links()).isEqualTo(kept.links());
       for (String node : NODES) {
         assertThat(set.condition(node)).isEqualTo(kept.condition(node));
-        assertThat(set.unplugged(node)).isEqualTo(kept.unplugged(node));
+        assertThat(set.disconnected(node)).isEqualTo(kept.disconnected(node));
         assertThat(set.disk(node)).isEqualTo(kept.disk(node));
       }
     }
