@@ -44,7 +44,6 @@ public final class PlanRunner {
   private final FaultPlan plan;
   private final LeaderFinder.Watch watch;
   private final Map<String, Step> runs = new LinkedHashMap<>();
-
   private final CompletableFuture<List<FaultRecord>> finished = new CompletableFuture<>();
   private List<String> failedActions = List.of();
 
@@ -74,7 +73,6 @@ public final class PlanRunner {
       FaultPlan plan,
       FaultLog log,
       RestartSettings settings) {
-
     plan.check(
         cluster.nodes(),
         new SupportedFaults(cluster.roles(), cluster.capabilities(), customFaults.offers()));

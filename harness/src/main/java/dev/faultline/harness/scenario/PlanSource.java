@@ -34,7 +34,7 @@ public sealed interface PlanSource {
   }
 
   /** A plan from the command line, or from a command that varies a run. */
-  record Inline(@Override FaultPlan plan) implements PlanSource {
+  record Inline(FaultPlan plan) implements PlanSource {
     @Override
     public String text() {
       return new PlanJson().writeInLine(plan);

@@ -131,7 +131,8 @@ class SystemVariantsTest {
         .filteredOn(run -> run.containsKey(FaultSettings.FAILPOINT))
         .isNotEmpty()
         .allSatisfy(run -> {
-          assertThat(run.get(FaultSettings.FAILPOINT)).matches("stall before rename .* on n2 .*");
+          assertThat(run.get(FaultSettings.FAILPOINT))
+              .matches("stall before rename( call 2)? on n2 .*");
           assertThat(run.get(FaultSettings.FAULTS)).isEqualTo("partition:n2");
           assertThat(run.get(FaultSettings.UNTIL)).isEqualTo("50 writes");
         });

@@ -85,7 +85,7 @@ public sealed interface FaultAction {
   }
 
   /** Keeps nodes down, paused or out of the membership. */
-  record Halt(@Override FaultKind kind, @Override NodeCondition condition) implements FaultAction {
+  record Halt(FaultKind kind, NodeCondition condition) implements FaultAction {
     @Override
     public Symptom symptom() {
       return new Symptom.Condition(condition);
@@ -93,7 +93,7 @@ public sealed interface FaultAction {
   }
 
   /** Stops a node, changes its version or its data permanently, and starts it again. */
-  record ChangeAndRestart(@Override FaultKind kind) implements FaultAction {
+  record ChangeAndRestart(FaultKind kind) implements FaultAction {
     @Override
     public NodeCondition condition() {
       return NodeCondition.DOWN;
@@ -119,7 +119,7 @@ public sealed interface FaultAction {
   }
 
   /** Cuts or delays the links that the fault's variant selects. */
-  record Partition(@Override LinkState linkState) implements FaultAction {
+  record Partition(LinkState linkState) implements FaultAction {
     @Override
     public FaultKind kind() {
       return StandardFault.PARTITION;
@@ -331,7 +331,7 @@ public sealed interface FaultAction {
    * @param exchange the number of the call on its connection, from 1
    * @param delay how long a slow call is held back; discarded for other kinds
    */
-  record HitCall(@Override FaultKind kind, int exchange, Duration delay) implements FaultAction {
+  record HitCall(FaultKind kind, int exchange, Duration delay) implements FaultAction {
     public HitCall {
       if (kind == StandardFault.SLOW_CALL) {
         positive("latency", delay);
@@ -399,7 +399,7 @@ public sealed interface FaultAction {
   }
 
   /** Applies a custom fault or a maintenance operation, which manages its targets itself. */
-  record Custom(@Override CustomFault kind) implements FaultAction {
+  record Custom(CustomFault kind) implements FaultAction {
     @Override
     public Symptom symptom() {
       return new Symptom.Own(kind);
