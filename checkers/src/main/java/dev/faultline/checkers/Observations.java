@@ -52,7 +52,7 @@ public final class Observations implements HistoryReader.EventVisitor {
   private static final int MAX_MESSAGE_LENGTH = 160;
 
   private static final Set<String> READ_WORDS =
-      Set.of("r read get poll contains scan select query expect".split(" "));
+      Set.of("r rp read get poll contains scan select query expect".split(" "));
 
   /** The role of a function, inferred from its name. */
   private enum Role {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 public final class AutomaticTransactionChecker implements Checker {
 
   private static final String NO_TRANSACTIONS =
-      "the operations are not transactions over lists (r, append) or registers (r, w); omit the"
+      "the operations are not transactions over lists (r, append) or registers (r, w, insert, delete, scan, rp); omit the"
           + " options for transactions, or choose a model with --model";
 
   private final Function<Workload, TransactionChecker> checkers;

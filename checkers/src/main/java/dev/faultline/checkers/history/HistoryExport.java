@@ -67,7 +67,8 @@ public final class HistoryExport {
     /** The length of a micro-operation: function, key and value. */
     private static final int MICRO_OPERATION = 3;
 
-    private static final List<String> FUNCTIONS = List.of("r", "w", "append");
+    private static final List<String> FUNCTIONS =
+        List.of("r", "w", "append", "insert", "delete", "scan", "rp");
 
     private EdnLines() {}
 

@@ -42,4 +42,9 @@ final class MicroOperationNames {
   boolean areAmong(String... known) {
     return List.of(known).containsAll(words);
   }
+
+  /** Returns whether the names are those of transactions over registers. */
+  boolean areOfRegisters() {
+    return areAmong("r", "w", "insert", "delete", "scan", "rp");
+  }
 }

@@ -118,13 +118,13 @@ public final class Recogniser {
   public static Optional<Workload> workloadOf(History history) {
     Recogniser recogniser = of(history);
     MicroOperationNames words = recogniser.words;
-    if (!recogniser.shapes.values().stream().allMatch(Recogniser::isTransaction)) {
+    if (!recogniser.hasOnlyTransactions()) {
       return Optional.empty();
     }
     if (words.areAmong("r", "append") && !words.readValues()) {
       return Optional.of(Workload.APPEND);
     }
-    return words.areAmong("r", "w") ? Optional.of(Workload.WR) : Optional.empty();
+    return words.areOfRegisters() ? Optional.of(Workload.WR) : Optional.empty();
   }
 
   private static Recogniser of(History history) {
@@ -209,7 +209,7 @@ public final class Recogniser {
               new EventualChecker("broadcast", EventualChecker.USUAL_SETTLING),
               "every node eventually has every message"));
     }
-    if (shapes.values().stream().allMatch(Recogniser::isTransaction)) {
+    if (hasOnlyTransactions()) {
       return transactions();
     }
     if (calls("read", "transfer") && !shape("transfer").arguments.isEmpty()) {
@@ -266,6 +266,19 @@ public final class Recogniser {
     return shapes.getOrDefault(f, new ValueForm.FunctionSignature());
   }
 
+  /**
+   * Returns whether all operations are transactions, apart from an {@code init} that loads the
+   * database.
+   */
+  private boolean hasOnlyTransactions() {
+    return shapes.entrySet().stream()
+        .allMatch(each ->
+            isTransaction(each.getValue())
+                || (shapes.size() > 1
+                    && each.getKey().equals("init")
+                    && each.getValue().takesAny(EnumSet.of(MAP))));
+  }
+
   private static boolean isTransaction(ValueForm.FunctionSignature shape) {
     return !shape.arguments.isEmpty()
         && EnumSet.of(TRANSACTION, EMPTY).containsAll(shape.arguments);
@@ -276,7 +289,7 @@ public final class Recogniser {
     if (words.areAmong("r", "append") && !words.readValues()) {
       return List.of(new Transactional(Workload.APPEND, reason + " over lists"));
     }
-    if (words.areAmong("r", "w")) {
+    if (words.areAmong("r", "w") && !shapes.containsKey("init")) {
       return initial.valuesForNothing().stream()
           .<Candidate>map(value ->
               value instanceof Json.Null
@@ -286,6 +299,9 @@ public final class Recogniser {
     }
     if (words.areAmong("get", "put", "delete", "if-value", "if-version", "if-mod")) {
       return one("etcd-kv", reason + " of etcd");
+    }
+    if (words.areOfRegisters()) {
+      return List.of(new Transactional(Workload.WR, reason + " over registers"));
     }
     return words.areAmong("r", "w", "read", "write", "get")
         ? registers("multi-register", reason)

@@ -28,7 +28,9 @@ enum ValueForm {
   MAP;
 
   private static final List<String> WORDS =
-      List.of("r w append read write get put delete if-value if-version if-mod".split(" "));
+      List.of(
+          "r w append read write get put insert delete scan rp if-value if-version if-mod"
+              .split(" "));
 
   static ValueForm of(Json value) {
     return switch (value) {

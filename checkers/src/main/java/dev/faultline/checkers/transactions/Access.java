@@ -42,7 +42,7 @@ record Access(int transaction, int read, int written) {
 
   /** Maps a version that was written more than once to {@code NONE}, because it is ambiguous. */
   private static int known(int version, VersionTable versions) {
-    return versions.isAmbiguous(version) ? NONE : version;
+    return version == NONE || versions.isAmbiguous(version) ? NONE : version;
   }
 
   /** Returns whether neither a version read nor a version written is known. */

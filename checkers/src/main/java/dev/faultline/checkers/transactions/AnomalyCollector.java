@@ -44,7 +44,13 @@ final class AnomalyCollector {
       Integer... transactions) {
     if (counts.merge(anomaly, 1, Integer::sum) <= examples) {
       String name = versions.keyName(key);
-      instances.add(new Found(anomaly, commonName, name, List.of(transactions), text.apply(name)));
+      instances.add(
+          new Found(
+              anomaly,
+              commonName,
+              name,
+              List.of(transactions),
+              Explanations.attempt(() -> text.apply(name), failure -> failure)));
     }
   }
 

@@ -3,8 +3,14 @@ package dev.faultline.checkers.transactions;
 import dev.faultline.checkers.transactions.Dependencies.VersionOrder;
 import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.CommittedHistory;
+import dev.faultline.checkers.transactions.search.OpenRead;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 
 /**
  * Extracts the input of the search from a history that is free of aborted, intermediate and garbage
@@ -12,7 +18,8 @@ import java.util.BitSet;
  *
  * <p>An indeterminate transaction is committed if one of its writes was read. Otherwise it is left
  * out. That loses no solution, because an order that explains all reads still does so without a
- * transaction that no one observed.
+ * transaction that no one observed. If an open read may have observed it, it is added last. The
+ * search can leave it there, where it has no effect.
  */
 final class CommittedTransactions {
 
@@ -29,6 +36,9 @@ final class CommittedTransactions {
   /** For each version of a committed transaction, the write of that transaction to its key. */
   private final int[] writes;
 
+  /** The same by micro-operation, because several may write one version. */
+  private final int[] writesByOperation;
+
   private CommittedTransactions(Transactions transactions) {
     this.transactions = transactions;
     this.versions = transactions.versions;
@@ -37,6 +47,8 @@ final class CommittedTransactions {
     this.numbers = new int[transactions.count()];
     this.writes = new int[versions.count()];
     Arrays.fill(writes, NONE);
+    this.writesByOperation = new int[transactions.operations()];
+    Arrays.fill(writesByOperation, NONE);
   }
 
   static CommittedHistory of(Transactions transactions, VersionOrder order) {
@@ -50,11 +62,18 @@ final class CommittedTransactions {
         addWithWrites(t);
       }
     }
+    IntList open = new IntList();
     for (int op = 0; op < transactions.operations(); op++) {
-      if (transactions.isRead(op)) {
+      if (transactions.isOpen(op)) {
+        if (transactions.openReads().ownSource(op) < 0) {
+          open.add(op);
+        }
+      } else if (transactions.isRead(op)) {
         addRead(op);
       }
     }
+    addOpenReads(open.toArray());
+    history.setScans(transactions.scans);
     if (order instanceof ListOrders listOrders) {
       for (int key = 0; key < versions.keys(); key++) {
         addListOrder(key, listOrders);
@@ -63,6 +82,33 @@ final class CommittedTransactions {
       addRegisterOrders(order);
     }
     return history.build();
+  }
+
+  private void addOpenReads(int[] reads) {
+    Map<OpenReads.Result, List<Integer>> shared = new HashMap<>();
+    for (int read : reads) {
+      List<Integer> sources =
+          shared.computeIfAbsent(transactions.openReads().result(read), unused -> addSources(read));
+      history.addOpenRead(
+          new OpenRead(
+              numbers[transactions.transactionOf(read)], transactions.key(read), read, sources));
+    }
+  }
+
+  /**
+   * Returns the writes that explain the open {@code read}, and adds their transactions if
+   * necessary.
+   */
+  private List<Integer> addSources(int read) {
+    List<Integer> sources = new ArrayList<>();
+    for (int op : transactions.openReads().sources(read).installed()) {
+      if (op != OpenReads.INITIAL && writesByOperation[op] == NONE) {
+        addWithWrites(transactions.transactionOf(op));
+      }
+      sources.add(op == OpenReads.INITIAL ? transactions.key(read) : writesByOperation[op]);
+    }
+    Collections.sort(sources);
+    return sources;
   }
 
   private BitSet observedWriters() {
@@ -109,6 +155,7 @@ final class CommittedTransactions {
         write = history.addWrite(key, op);
       }
       writes[transactions.value(op)] = write;
+      writesByOperation[op] = write;
     }
   }
 

@@ -41,8 +41,27 @@ record CommonName(CycleExplainer story) {
     if (story.longFork() != null) {
       return "Long fork";
     }
+    if (IntStream.range(0, cycle().length())
+        .anyMatch(place ->
+            cycle().kind(place) == Dependency.RW
+                && transactions().isOmitted(reason(place).fromOperation()))) {
+      return ofPhantom();
+    }
     int missed = cycle().kind(0) == Dependency.RW ? 0 : 1;
     return cycle().length() == 2 && cycle().kind(missed) == Dependency.RW ? ofTwo(missed) : null;
+  }
+
+  /** Names a cycle in which a scan missed a row. */
+  private String ofPhantom() {
+    if (cycle().length() > 2) {
+      return "Phantom";
+    }
+    return switch (cycle().kind(cycle().kind(0) == Dependency.RW ? 1 : 0)) {
+      case Dependency.PROCESS, Dependency.REALTIME -> "Stale read";
+      case Dependency.WR -> "Phantom read";
+      case Dependency.RW -> "Phantom write skew";
+      default -> "Phantom";
+    };
   }
 
   private boolean consistsOf(int kind) {

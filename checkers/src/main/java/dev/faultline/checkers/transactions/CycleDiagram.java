@@ -4,6 +4,7 @@ import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -136,10 +137,10 @@ final class CycleDiagram {
     Dependencies.Reason out = story.reason(place);
     Dependencies.Reason in = story.reason((place + cycle.length() - 1) % cycle.length());
     if (out != null) {
-      concerned.add(out.fromOperation());
+      concerned.add(transactions.scans.statement(out.fromOperation()));
     }
     if (in != null) {
-      concerned.add(in.toOperation());
+      concerned.add(transactions.scans.statement(in.toOperation()));
     }
     return concerned;
   }
@@ -147,13 +148,15 @@ final class CycleDiagram {
   /** Returns the x coordinate at which the arrow at {@code place} leaves its source row. */
   private double fromX(int place, DiagramRow from) {
     Dependencies.Reason reason = story.reason(place);
-    return reason == null ? from.right : from.middle(reason.fromOperation());
+    return reason == null
+        ? from.right
+        : from.middle(transactions.scans.statement(reason.fromOperation()));
   }
 
   /** Returns the x coordinate at which the arrow at {@code place} enters its target row. */
   private double toX(int place, DiagramRow to) {
     Dependencies.Reason reason = story.reason(place);
-    return reason == null ? to.left : to.middle(reason.toOperation());
+    return reason == null ? to.left : to.middle(transactions.scans.statement(reason.toOperation()));
   }
 
   private boolean closes(int place) {
@@ -266,20 +269,23 @@ final class CycleDiagram {
       this.top = top;
       int op = transactions.first(transaction);
       int end = transactions.end(transaction);
-      boolean isLong = end - op > MAX_BOXES;
+      BitSet scanned = transactions.scans.reads(); // A scan and its reads share one box.
+      boolean isLong = end - op - scanned.get(op, end).cardinality() > MAX_BOXES;
       double from = this.left + GAP;
       while (op < end) {
-        int next = op + 1;
+        int next = scanned.nextClearBit(op + 1);
+        int count = 1;
         while (isLong && next < end && !concerned.contains(op) && !concerned.contains(next)) {
-          next++;
+          next = scanned.nextClearBit(next + 1);
+          count++;
         }
-        boolean isOne = next == op + 1;
+        boolean isOne = count == 1;
         String text =
             isOne
                 ? Svg.shortened(
                     TransactionText.operation(transactions, op, MAX_ELEMENTS),
                     concerned.contains(op) ? MAX_CONCERNED : MAX_CHARACTERS)
-                : "+" + (next - op);
+                : "+" + count;
         double width = Svg.width(text) + 2 * PADDING;
         String whole = TransactionText.operations(transactions, op, next);
         boxes.add(new Box(isOne ? op : -1, from, width, text, whole));

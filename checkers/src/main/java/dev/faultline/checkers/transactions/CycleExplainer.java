@@ -128,10 +128,9 @@ record CycleExplainer(
                   order(place));
       case Dependency.WR -> b + " saw " + a + "'s " + change(dataReason(place).fromOperation());
       default ->
-          "%s read %s and missed %s's %s%s"
+          "%s and missed %s's %s%s"
               .formatted(
-                  a,
-                  state(dataReason(place).fromOperation()),
+                  TransactionText.observation(transactions(), dataReason(place).fromOperation(), a),
                   b,
                   change(dataReason(place).toOperation()),
                   order(place));
@@ -144,6 +143,9 @@ record CycleExplainer(
    */
   private String order(int place) {
     Reason reason = dataReason(place);
+    if (transactions().isOpen(reason.fromOperation())) {
+      return "";
+    }
     if (steps != null
         && (steps.get(place).isAssumed() || transactions().length(reason.fromOperation()) == 0)) {
       return "";
@@ -171,15 +173,6 @@ record CycleExplainer(
     return nanos > 0 ? Times.span(nanos) + " " : "";
   }
 
-  private String state(int read) {
-    int seen = transactions().seen(read);
-    return transactions().versions.isInitial(seen)
-        ? "the initial state of " + key(read)
-        : key(read)
-            + (transactions().workload == Workload.APPEND ? " up to " : "=")
-            + transactions().versions.text(seen);
-  }
-
   private String key(int operation) {
     return transactions().versions.keyName(transactions().key(operation));
   }
@@ -189,11 +182,13 @@ record CycleExplainer(
   }
 
   private String change(int write) {
-    String noun = transactions().workload == Workload.APPEND ? "append of " : "write of ";
-    return noun + value(write) + " to " + key(write);
+    return TransactionText.change(transactions(), write);
   }
 
   private String wrote(int write) {
+    if (transactions().isDelete(write)) {
+      return "deleted " + key(write);
+    }
     String did = transactions().workload == Workload.APPEND ? "appended " : "wrote ";
     return did + value(write) + " to " + key(write);
   }

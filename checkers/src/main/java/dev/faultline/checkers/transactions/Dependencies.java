@@ -1,8 +1,10 @@
 package dev.faultline.checkers.transactions;
 
+import dev.faultline.checkers.transactions.graph.Cycle;
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.graph.DependencyGraph;
 import dev.faultline.checkers.transactions.graph.IntList;
+import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -12,6 +14,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,11 +73,15 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
       if (sawWriter(op)) {
         graph.add(transactions.writer(transactions.seen(op)), t, Dependency.WR);
       }
-      if (next.length > 1 && transactions.isRead(op)) {
-        crowds.computeIfAbsent(transactions.seen(op), unused -> new IntList()).add(t);
+      if (next.length > 1 && !transactions.isWrite(op)) {
+        crowds
+            .computeIfAbsent(
+                transactions.isOmitted(op) ? transactions.value(op) : transactions.seen(op),
+                unused -> new IntList())
+            .add(t);
       } else {
         for (int after : next) {
-          int kind = transactions.isRead(op) ? Dependency.RW : Dependency.WW;
+          int kind = transactions.isWrite(op) ? Dependency.WW : Dependency.RW;
           graph.add(t, transactions.writer(after), kind);
         }
       }
@@ -93,19 +100,30 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
   void addCertainWritesTo(DependencyGraph.Builder graph) {
     for (int op = 0; order != null && op < transactions.operations(); op++) {
       if (transactions.isWrite(op) && transactions.get(transactions.transactionOf(op)).isOk()) {
-        Set<Integer> passed = new HashSet<>();
-        Deque<Integer> open = new ArrayDeque<>();
-        IntStream.of(next(op)).forEach(open::add);
-        while (!open.isEmpty()) {
-          int version = open.remove();
-          if (transactions.get(transactions.writer(version)).isOk()) {
-            graph.add(transactions.transactionOf(op), transactions.writer(version), Dependency.WW);
-          } else if (passed.add(version)) {
-            IntStream.of(known().next(version)).forEach(open::add);
-          }
+        for (int version : nextCertain(op)) {
+          graph.add(transactions.transactionOf(op), transactions.writer(version), Dependency.WW);
         }
       }
     }
+  }
+
+  /**
+   * Returns the first versions after {@code write} whose transactions are known to have committed.
+   */
+  private int[] nextCertain(int write) {
+    IntList certain = new IntList();
+    Set<Integer> passed = new HashSet<>();
+    Deque<Integer> open = new ArrayDeque<>();
+    IntStream.of(next(write)).forEach(open::add);
+    while (!open.isEmpty()) {
+      int version = open.remove();
+      if (transactions.get(transactions.writer(version)).isOk()) {
+        certain.add(version);
+      } else if (passed.add(version)) {
+        IntStream.of(known().next(version)).forEach(open::add);
+      }
+    }
+    return certain.toArray();
   }
 
   /**
@@ -113,21 +131,55 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    * if it is not a data dependency.
    */
   @Nullable Reason reason(int from, int to, int kind) {
-    int with = kind == Dependency.WR ? to : from;
-    for (int op = transactions.first(with); op < transactions.end(with); op++) {
-      if (kind == Dependency.WR) {
+    if (kind == Dependency.WR) {
+      for (int op = transactions.first(to); op < transactions.end(to); op++) {
         if (sawWriter(op) && transactions.writer(transactions.seen(op)) == from) {
           return new Reason(transactions.versions.write(transactions.seen(op)), op);
         }
-      } else if (kind == (transactions.isRead(op) ? Dependency.RW : Dependency.WW)) {
-        for (int after : next(op)) {
-          if (transactions.writer(after) == to) {
-            return new Reason(op, transactions.versions.write(after));
-          }
+      }
+    } else if (kind == Dependency.WW) {
+      Reason direct = overwrite(from, to, transactions::isWrite, this::next);
+      return direct != null
+          ? direct
+          : overwrite(from, to, transactions::isWrite, this::nextCertain);
+    } else if (kind == Dependency.RW) {
+      Reason item = overwrite(from, to, transactions::isRead, this::next);
+      return item != null ? item : overwrite(from, to, transactions::isOmitted, this::next);
+    }
+    return null;
+  }
+
+  /**
+   * Finds a {@code wanted} micro-operation of {@code from} that has a write of {@code to} among its
+   * {@code successors}.
+   */
+  private @Nullable Reason overwrite(
+      int from, int to, IntPredicate wanted, IntFunction<int[]> successors) {
+    for (int op = transactions.first(from); op < transactions.end(from); op++) {
+      for (int after : wanted.test(op) ? successors.apply(op) : NOTHING) {
+        if (transactions.writer(after) == to) {
+          return new Reason(op, transactions.versions.write(after));
         }
       }
     }
     return null;
+  }
+
+  /**
+   * Returns {@code cycle} in its class for predicate reads, if it needs a key that a scan omitted.
+   */
+  Cycle classify(Cycle cycle) {
+    for (int i = 0; i < cycle.length() && !transactions.scans.omitted().isEmpty(); i++) {
+      if (cycle.kind(i) == Dependency.RW
+          && overwrite(cycle.node(i), cycle.node(i + 1), transactions::isRead, this::next)
+              == null) {
+        return cycle.as(
+            cycle.length() == 2 && cycle.kind(1 - i) == Dependency.WR
+                ? Anomaly.PMP
+                : cycle.anomaly().overPredicates());
+      }
+    }
+    return cycle;
   }
 
   /** Returns whether {@code op} is a read of a version that some transaction installed. */
@@ -141,6 +193,11 @@ record Dependencies(Transactions transactions, @Nullable VersionOrder order) {
    * shows the state that the transaction found.
    */
   private int[] next(int op) {
+    if (transactions.isOmitted(op)) {
+      return transactions.openReads().sawInitialState(op)
+          ? known().next(transactions.value(op))
+          : NOTHING;
+    }
     if (transactions.isRead(op)) {
       boolean tells = transactions.workload == Workload.APPEND || transactions.isFirst(op);
       return tells ? known().next(transactions.seen(op)) : NOTHING;

@@ -8,10 +8,8 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Collects errors in the history itself, such as malformed transactions, as opposed to anomalies of
@@ -44,18 +42,11 @@ final class HistoryProblems {
     add(event, operation, text);
   }
 
-  /**
-   * Reports values that were written more than once. For registers, only values that were also read
-   * are reported. For lists, all are, because a repeated element always excludes its key.
-   */
+  /** Reports elements that were appended to a list more than once, which excludes that list. */
   void addRepeated(Transactions transactions) {
     VersionTable versions = transactions.versions;
     Map<Integer, Integer> repeated = versions.writtenAgain();
-    if (transactions.workload == Workload.WR && !repeated.isEmpty()) {
-      Set<Integer> read = new HashSet<>();
-      transactions.forEachRead(operation -> read.add(transactions.value(operation)));
-      repeated.keySet().retainAll(read);
-    }
+
     repeated.forEach((version, again) -> {
       int second = Math.max(again, versions.write(version));
       int first = Math.min(again, versions.write(version));

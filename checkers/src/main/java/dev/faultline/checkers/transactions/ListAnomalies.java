@@ -48,6 +48,15 @@ final class ListAnomalies {
     transactions.forEachRead(read -> {
       if (!orders.isExcluded(transactions.key(read))) {
         duplicates(read);
+        if (transactions.lackInitialElements.get(read)) {
+          found.add(
+              Anomaly.INCOMPATIBLE_ORDER,
+              transactions.key(read),
+              key ->
+                  "T1 read %s as %s, which does not start with its initial elements"
+                      .formatted(key, TransactionText.seen(transactions, read)),
+              transactions.transactionOf(read));
+        }
         compare(read);
       }
     });

@@ -40,6 +40,7 @@ final class ListOrders implements VersionOrder {
     this.transactions = transactions;
     this.versions = transactions.versions;
     versions.writtenAgain().keySet().forEach(version -> excluded.set(versions.keyOf(version)));
+    excluded.or(transactions.ignoredKeys);
     longest = longest(transactions.lists);
     BitSet seen = new BitSet();
     orders = new int[versions.keys()][];

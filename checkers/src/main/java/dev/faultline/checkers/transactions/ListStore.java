@@ -4,6 +4,7 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Stores the results of list reads compactly, so that nearly every read needs only a length.
@@ -45,6 +46,19 @@ final class ListStore {
       }
     }
     return trunk(key);
+  }
+
+  /** Does the same for a list of versions. */
+  int add(int key, int[] elements) {
+    IntList trunk = get(trunk(key));
+    int list = trunk(key);
+    if (IntStream.range(0, Math.min(trunk.size(), elements.length))
+        .anyMatch(i -> trunk.get(i) != elements[i])) {
+      list = lists.size();
+      lists.add(new IntList());
+    }
+    IntStream.of(elements).skip(get(list).size()).forEach(get(list)::add);
+    return list;
   }
 
   int trunk(int key) {

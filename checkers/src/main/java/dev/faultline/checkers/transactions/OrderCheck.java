@@ -75,7 +75,11 @@ final class OrderCheck {
   void run(TransactionOptions options) {
     for (ConsistencyModel model : options.models().stream().sorted().toList()) {
       Optional<Level> level = Level.of(model);
-      if (level.isPresent()) {
+      if (model == ConsistencyModel.REPEATABLE_READ
+          && !analysis.transactions.scans.omitted().isEmpty()) {
+        boolean unused =
+            holds(Level.MONOTONIC_ATOMIC_VIEW) && holdsWithPhantoms(Level.SERIALIZABLE);
+      } else if (level.isPresent()) {
         boolean unused = holds(level.get());
       } else if (ModelLattice.implies(model, ConsistencyModel.READ_COMMITTED)) {
         bracket(model);
@@ -83,14 +87,26 @@ final class OrderCheck {
     }
     Set<Anomaly> named = ModelLattice.including(options.anomalies());
     named.removeIf(anomaly -> !anomaly.isFound());
-    // Only anti-dependencies depend on write orders that the fast pass cannot see.
-    if (named.contains(Anomaly.G_SINGLE_ITEM)
+    // Only anti-dependencies depend on write orders that the fast pass cannot see. Any anomaly can
+    // depend on the source of an open read.
+    if ((named.contains(Anomaly.G_SINGLE_ITEM)
+            || (!named.isEmpty() && analysis.hasOpenReads() && !isExcludedByWeakLevel(named)))
         && !holdsAbove(level -> ModelLattice.prohibited(level.model()).containsAll(named))
         && !(isSearchable(Level.READ_COMMITTED) && history().isWriteOrderKnown())) {
       leaveUndecided(
           "no forbidden anomaly was found, but the order of some writes is unknown, and the history"
               + " satisfies no model that excludes these anomalies");
     }
+  }
+
+  private boolean isExcludedByWeakLevel(Set<Anomaly> named) {
+    return Stream.of(Level.values())
+        .filter(Level::isWeak)
+        .filter(level -> ModelLattice.prohibited(level.model()).containsAll(named))
+        .findFirst()
+        .filter(this::isSearchable)
+        .filter(this::holds)
+        .isPresent();
   }
 
   private void bracket(ConsistencyModel model) {
@@ -127,17 +143,24 @@ final class OrderCheck {
 
   /** Returns whether the fast pass found nothing that {@code level} forbids. */
   private boolean isSearchable(Level level) {
-    return Collections.disjoint(analysis.counts.keySet(), ModelLattice.prohibited(level.model()));
+    return !analysis.counts.containsKey(Anomaly.PREDICATE_READ_MISS)
+        && Collections.disjoint(analysis.counts.keySet(), ModelLattice.prohibited(level.model()));
   }
 
   /** Decides {@code level}, and records the evidence. Does nothing once a violation is known. */
   private boolean holds(Level level) {
-    if (refutation != null) {
-      return false;
-    }
-    switch (outcomes.computeIfAbsent(level, this::decide)) {
+    return refutation == null
+        && accept(level, outcomes.computeIfAbsent(level, unused -> decide(history(), level)));
+  }
+
+  private boolean holdsWithPhantoms(Level level) {
+    return accept(level, decide(history().allowingPhantoms(), level));
+  }
+
+  private boolean accept(Level level, Outcome outcome) {
+    switch (outcome) {
       case Schedule schedule -> {
-        if (witness == null || witness.level().compareTo(level) < 0) {
+        if (witness == null || witness.level().compareTo(level) <= 0) {
           witness = new Witness(level, schedule);
         }
         return true;
@@ -152,14 +175,16 @@ final class OrderCheck {
     undecided = undecided == null ? reason : undecided;
   }
 
-  private Outcome decide(Level level) {
-    Outcome outcome = OrderSearch.decide(history(), level, deadline, memoryBytes);
+  private Outcome decide(CommittedHistory committed, Level level) {
+    Outcome outcome = OrderSearch.decide(committed, level, deadline, memoryBytes);
     if (!(outcome instanceof Schedule schedule)) {
       return outcome;
     }
     String found = "a " + level.model().word() + " order was found, but ";
     try {
-      Transaction wrong = Replay.firstUnexplained(analysis.transactions, level, schedule, deadline);
+      Transaction wrong =
+          Replay.firstUnexplained(
+              analysis.transactions, committed.scans(), level, schedule, deadline);
       return wrong == null
           ? schedule
           : new Outcome.Undecided(

@@ -2,6 +2,7 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.models.Anomaly;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
@@ -62,7 +63,14 @@ final class ReadAnomalies {
         garbage(t, read);
         intermediate(t, read);
       }
-      if (contradictsPast(t, read)) {
+      if (transactions.duplicateRows.get(read)) {
+        found.add(
+            Anomaly.INTERNAL,
+            "Duplicate row",
+            transactions.key(read),
+            key -> "one scan of T1 returned " + key + " twice",
+            t);
+      } else if (contradictsPast(t, read)) {
         boolean isChanged = isWritten(transactions.first(t), read, read);
         found.add(
             Anomaly.INTERNAL,
@@ -78,6 +86,26 @@ final class ReadAnomalies {
       }
       future(t, read);
     });
+    for (int op = 0; op < transactions.operations(); op++) {
+      if (transactions.isOpen(op)) {
+        transactions.openReads().check(op, found);
+      }
+    }
+    transactions.scans.reads().stream().filter(transactions::isRead).forEach(this::unmatchedRow);
+  }
+
+  private void unmatchedRow(int read) {
+    Selection selection = Objects.requireNonNull(transactions.selection(read));
+    int version = transactions.value(read);
+    if (!selection.matches(versions.values.decode(versions.code(version)))) {
+      found.add(
+          Anomaly.GARBAGE_READ,
+          transactions.key(read),
+          key ->
+              "T1's scan of %s returned %s=%s, which does not match"
+                  .formatted(selection.text(), key, versions.text(version)),
+          transactions.transactionOf(read));
+    }
   }
 
   private String did(String toLists, String toRegisters) {
@@ -150,7 +178,7 @@ final class ReadAnomalies {
   private boolean contradictsPast(int t, int read) {
     int expected = transactions.length(read);
     for (int op = read - 1; op >= transactions.first(t); op--) {
-      if (transactions.key(op) != transactions.key(read)) {
+      if (transactions.key(op) != transactions.key(read) || transactions.isOmitted(op)) {
         continue;
       }
       if (transactions.workload == Workload.WR) {

@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,7 +38,14 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
    */
   @Nullable String commonName() {
     return refutation.cases().stream()
-        .filter(each -> each.cycle().anomaly() == refutation.anomaly())
+        .filter(each ->
+            each.cycle().anomaly().overPredicates() == refutation.anomaly().overPredicates())
+        .filter(each ->
+            each.cycle().anomaly() == refutation.anomaly()
+                || each.steps().stream()
+                    .anyMatch(step ->
+                        step.fromOperation() >= 0
+                            && transactions().isOmitted(step.fromOperation())))
         .max(Comparator.comparingInt(each -> each.cycle().length()))
         .map(each -> CommonName.of(explainer(each)))
         .orElse(null);
@@ -52,6 +60,19 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
     }
     if (cases.size() == 1) {
       return explainer(cases.getFirst()).sentence();
+    }
+    List<Integer> open =
+        cases.stream()
+            .flatMap(each -> each.sources().stream())
+            .map(Refutation.Source::read)
+            .distinct()
+            .toList();
+    if (!open.isEmpty()) {
+      return open.stream()
+          .limit(2)
+          .map(read -> TransactionText.observation(transactions(), read, ownerOf(read)))
+          .collect(
+              Collectors.joining(" and ", "", ", but every way to explain this creates a cycle"));
     }
     if (cases.size() == 2 && cases.getFirst().assumptions().size() == 1) {
       Assumption only = cases.getFirst().assumptions().getFirst();
@@ -96,7 +117,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
   List<String> proof() {
     List<String> lines = new ArrayList<>();
     for (Case each : shown()) {
-      if (each.assumptions().isEmpty()) {
+      if (each.isUnconditional()) {
         lines.addAll(explainer(each).proof());
       } else {
         lines.add(condition(each) + ":");
@@ -107,6 +128,10 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
     if (more > 0) {
       lines.add("… and %d more cases, each of which closes a cycle".formatted(more));
     }
+    if (refutation.omitsSources()) {
+      lines.add(
+          "any other version that would explain these reads had been overwritten before the reader began, or was written after it completed");
+    }
     if (!refutation.isMinimal()) {
       lines.add("the check reached its limit before it had reduced these to a minimal set");
     } else if (refutation.cases().isEmpty()) {
@@ -116,12 +141,29 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
   }
 
   private String condition(Case each) {
-    return each.assumptions().stream()
-        .map(assumption ->
-            name(transactions().transactionOf(assumption.earlierWrite()))
-                + " commits before "
-                + name(transactions().transactionOf(assumption.laterWrite())))
+    return Stream.concat(
+            each.sources().stream().map(this::condition),
+            each.assumptions().stream()
+                .map(order ->
+                    ownerOf(order.earlierWrite())
+                        + " commits before "
+                        + ownerOf(order.laterWrite())))
         .collect(Collectors.joining(" and ", "if ", ""));
+  }
+
+  private String condition(Refutation.Source source) {
+    return ownerOf(source.read())
+        + " saw "
+        + (source.write() < 0
+            ? "the initial state of "
+                + transactions().versions.keyName(transactions().key(source.read()))
+            : ownerOf(source.write())
+                + "'s "
+                + TransactionText.change(transactions(), source.write()));
+  }
+
+  private String ownerOf(int operation) {
+    return name(transactions().transactionOf(operation));
   }
 
   /** Draws the cycles one below the other, or returns null if there are none. */
@@ -133,7 +175,7 @@ record RefutationExplainer(Dependencies dependencies, Refutation refutation) {
         title,
         shown().stream().map(this::explainer).toList(),
         shown().stream()
-            .map(each -> each.assumptions().isEmpty() ? title : title + ", " + condition(each))
+            .map(each -> each.isUnconditional() ? title : title + ", " + condition(each))
             .toList());
   }
 

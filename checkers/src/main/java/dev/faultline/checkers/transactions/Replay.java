@@ -4,6 +4,7 @@ import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.Level;
 import dev.faultline.checkers.transactions.search.Level.Reads;
+import dev.faultline.checkers.transactions.search.Scans;
 import dev.faultline.checkers.transactions.search.Schedule;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -25,6 +26,7 @@ final class Replay {
 
   private final Transactions transactions;
   private final Level level;
+  private final Scans scans;
   private final Schedule schedule;
   private final Deadline deadline;
 
@@ -45,7 +47,9 @@ final class Replay {
 
   private final IntList visible = new IntList();
 
-  private Replay(Transactions transactions, Level level, Schedule schedule, Deadline deadline) {
+  private Replay(
+      Transactions transactions, Scans scans, Level level, Schedule schedule, Deadline deadline) {
+    this.scans = scans;
     this.transactions = transactions;
     this.level = level;
     this.schedule = schedule;
@@ -70,8 +74,8 @@ final class Replay {
    * @throws Deadline.OutOfTimeException if {@code deadline} passes
    */
   static @Nullable Transaction firstUnexplained(
-      Transactions transactions, Level level, Schedule schedule, Deadline deadline) {
-    Replay replay = new Replay(transactions, level, schedule, deadline);
+      Transactions transactions, Scans scans, Level level, Schedule schedule, Deadline deadline) {
+    Replay replay = new Replay(transactions, scans, level, schedule, deadline);
     int t = replay.applyWrites();
     t = t != NONE ? t : replay.checkPrecedence();
     t = t != NONE ? t : replay.locateReads();
@@ -179,7 +183,7 @@ final class Replay {
       }
     }
     for (int read = 0; read < logLength.length; read++) {
-      if (!transactions.isRead(read)) {
+      if (!hasResult(read)) {
         continue;
       }
       int key = transactions.key(read);
@@ -187,6 +191,8 @@ final class Replay {
         int length = transactions.length(read) - held[key];
         logLength[read] =
             transactions.isAlongTrunk(read) && length <= matching[key] ? length : NONE;
+      } else if (transactions.isOpen(read)) {
+        logLength[read] = locateOpen(read);
       } else if (versions.isInitial(transactions.value(read))) {
         logLength[read] = 0;
       } else if (!versions.isGarbage(transactions.value(read))) {
@@ -199,6 +205,25 @@ final class Replay {
     return NONE;
   }
 
+  private boolean hasResult(int operation) {
+    return transactions.isRead(operation) || transactions.isOmitted(operation);
+  }
+
+  /**
+   * Returns the state that the schedule assigns to an open read, or {@code NONE} if it has another
+   * result.
+   */
+  private int locateOpen(int read) {
+    int own = transactions.openReads().ownSource(read);
+    int write = own >= 0 ? own : schedule.source(read);
+    int key = transactions.key(read);
+    int version = write < 0 ? transactions.versions.initial(key) : transactions.value(write);
+    if (transactions.versions.keyOf(version) != key || !transactions.explains(version, read)) {
+      return NONE;
+    }
+    return write < 0 ? 0 : logLength[write];
+  }
+
   private int checkReads() {
     // For each key, the last write so far. Transactions are visited one after another.
     int[] lastWrite = filled(logs.size());
@@ -208,7 +233,7 @@ final class Replay {
       int key = transactions.key(op);
       if (transactions.isWrite(op)) {
         lastWrite[key] = op;
-      } else if (transactions.isRead(op)
+      } else if (hasResult(op)
           && !isAllowed(t, op, lastWrite[key] >= transactions.first(t) ? lastWrite[key] : NONE)) {
         return t;
       }
@@ -242,6 +267,7 @@ final class Replay {
       return true; // The latest committed state.
     }
     return level.reads() == Reads.COMMITTED
+        || scans.mayBeStale(read)
         || (level.isWeak() && !seesWriter(t, read, positionOf(missed)));
   }
 
@@ -251,7 +277,11 @@ final class Replay {
   private boolean seesWriter(int t, int read, int from) {
     visible.truncate(0);
     visibleTo[t] = read;
-    addObserved(t, level.reads() == Reads.MONOTONIC ? read : transactions.end(t), read, from);
+    addObserved(
+        t,
+        level.reads() == Reads.MONOTONIC ? scans.statement(read) : transactions.end(t),
+        read,
+        from);
     for (int i = 0; i < visible.size(); i++) {
       int other = visible.get(i);
       for (int op = transactions.first(other); op < transactions.end(other); op++) {
@@ -271,7 +301,7 @@ final class Replay {
   private void addObserved(int t, int end, int read, int from) {
     for (int op = transactions.first(t); op < end; op++) {
       IntList log = logs.get(transactions.key(op));
-      int length = transactions.isRead(op) ? logLength[op] : 0;
+      int length = hasResult(op) ? logLength[op] : 0;
       int oldest = transactions.workload == Workload.APPEND ? 0 : Math.max(0, length - 1);
       for (int i = length - 1; i >= oldest && positionOf(log.get(i)) >= from; i--) {
         addVisible(transactions.transactionOf(log.get(i)), read);

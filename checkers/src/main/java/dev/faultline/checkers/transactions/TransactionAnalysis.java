@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,18 @@ final class TransactionAnalysis {
   private @Nullable OrderCheck orders;
   private boolean isSearchSkipped;
 
+  /** The first, short search for an order, if it found that there is none. */
+  private @Nullable OrderCheck quickRefutation;
+
+  /**
+   * If this is one of several matchings of repeated list elements, the models that all of them rule
+   * out.
+   */
+  private @Nullable Set<ConsistencyModel> ruledOutByAll;
+
+  /** Whether the violations depend on a guess about the initial state. */
+  private boolean restsOnGuess;
+
   /**
    * Analyzes the history using only the observations and the guarantees declared in {@code
    * options}.
@@ -77,6 +90,9 @@ final class TransactionAnalysis {
     this.deadline = deadline;
     this.promise = null;
     this.forbidden = new ForbiddenAnomalies(options.models(), options.anomalies());
+    if (forbidden.contains(Anomaly.G1)) {
+      forbidden.add(Anomaly.PREDICATE_READ_MISS); // No committed version explains such a read.
+    }
     transactions.versions.assumeNoAbortedReads(forbidden.contains(Anomaly.G1A));
     this.found = new AnomalyCollector(transactions.versions, options.examples());
     ReadAnomalies reads = new ReadAnomalies(transactions, found);
@@ -134,13 +150,48 @@ final class TransactionAnalysis {
   /** Runs the fast pass and, unless it finds a violation, the search for an order. */
   static TransactionAnalysis complete(
       Transactions transactions, TransactionOptions options, Deadline deadline, long memoryBytes) {
+    boolean isWellFormed = transactions.problems.count() == 0;
     TransactionAnalysis first = new TransactionAnalysis(transactions, options, deadline);
+    if (isWellFormed
+        && transactions.problems.count() > 0
+        && first.broken().isEmpty()
+        && first.forbids(Anomaly.G1)) {
+      // The only problems that an analysis adds are repeated list elements.
+      TransactionAnalysis matched =
+          RepeatedElements.decide(
+              transactions,
+              each -> deadline.isOver() ? first : complete(each, options, deadline, memoryBytes));
+      return matched == null ? first : matched;
+    }
     if (first.findsOrderQuickly(memoryBytes)) {
       return first;
     }
     TransactionAnalysis analysis = withKeyGuarantees(first);
+    if (analysis.hasInferredWriteCycles()) {
+      first.searchOrders(memoryBytes);
+      Refutation refutation = first.refutation();
+      if (refutation != null && !isCycleWithoutMiss(refutation.anomaly())) {
+        analysis.counts.keySet().removeIf(TransactionAnalysis::isCycleWithoutMiss);
+        return analysis.broken().isEmpty() ? first : analysis;
+      }
+    }
     analysis.searchOrders(memoryBytes);
     return analysis;
+  }
+
+  /**
+   * Returns whether a G0 or G1c cycle was found by assuming that reads are not stale. It refutes
+   * the model, but the fault may lie with a reader outside the cycle, so the search must name the
+   * anomaly.
+   */
+  private boolean hasInferredWriteCycles() {
+    return promise != null
+        && promise != KeyConsistency.WRITES_FOLLOW_READS
+        && counts.keySet().stream().anyMatch(TransactionAnalysis::isCycleWithoutMiss);
+  }
+
+  private static boolean isCycleWithoutMiss(Anomaly anomaly) {
+    return ModelLattice.implied(anomaly).contains(Anomaly.G1C_REALTIME);
   }
 
   /**
@@ -155,6 +206,8 @@ final class TransactionAnalysis {
     }
     OrderCheck attempt = new OrderCheck(this, deadline.quarter(), memoryBytes);
     attempt.run(options);
+    Refutation refutation = attempt.refutation();
+    quickRefutation = refutation != null && refutation.isMinimal() ? attempt : null;
     orders = attempt.refutation() == null && attempt.undecided() == null ? attempt : null;
     return orders != null;
   }
@@ -199,7 +252,6 @@ final class TransactionAnalysis {
   }
 
   private VersionOrder registers(ReadAnomalies reads) {
-    transactions.problems.addRepeated(transactions);
     reads.find(unused -> false);
     return learnt(null, options.vouchedFor(), Revisions.of(transactions, found));
   }
@@ -250,7 +302,8 @@ final class TransactionAnalysis {
         return;
       }
       components++;
-      for (Cycle cycle : unknown.withoutDoubt(search.search(component), component)) {
+      for (Cycle each : unknown.withoutDoubt(search.search(component), component)) {
+        Cycle cycle = dependencies.classify(each);
         counts.merge(cycle.anomaly(), 1, Integer::sum);
         List<Cycle> examples = cycles.computeIfAbsent(cycle.anomaly(), unused -> new ArrayList<>());
         if (examples.size() < options.examples()) {
@@ -277,8 +330,11 @@ final class TransactionAnalysis {
       forbidden.add(Anomaly.INTERNAL);
     }
     if (broken().isEmpty()) {
-      orders = new OrderCheck(this, deadline, memoryBytes);
-      orders.run(options);
+      orders = quickRefutation;
+      if (orders == null) {
+        orders = new OrderCheck(this, deadline, memoryBytes);
+        orders.run(options);
+      }
       Refutation refutation = orders.refutation();
       if (refutation != null) {
         counts.put(refutation.anomaly(), 1);
@@ -304,7 +360,29 @@ final class TransactionAnalysis {
     return forbidden.contains(anomaly);
   }
 
+  boolean hasOpenReads() {
+    return IntStream.range(0, transactions.operations()).anyMatch(transactions::isOpen);
+  }
+
+  /** Records that every other matching of repeated list elements has a violation too. */
+  void standsForAllMatchings(Set<ConsistencyModel> ruledOut) {
+    ruledOutByAll = ruledOut;
+  }
+
+  boolean isOneOfSeveralMatchings() {
+    return ruledOutByAll != null;
+  }
+
+  /** Records that another initial state may explain the violations, which makes them warnings. */
+  void restsOnGuess() {
+    restsOnGuess = true;
+  }
+
   Verdict verdict() {
+    if (restsOnGuess) {
+      return Verdict.unknown(
+          "the verdict depends on what the database held when the history began; declare that with --initial-state: empty, any, or a JSON object of keys and values");
+    }
     if (!broken().isEmpty()) {
       return Verdict.invalid();
     }
@@ -324,7 +402,7 @@ final class TransactionAnalysis {
       return Verdict.unknown(
           "the check timed out while searching for cycles; give the check more time");
     }
-    if (graph.isEmpty()) {
+    if (graph.isEmpty() && !hasOpenReads()) {
       return Verdict.unknown("no transaction depends on another, so nothing was tested");
     }
     List<String> irrefutable = forbidden.irrefutable();
@@ -340,7 +418,9 @@ final class TransactionAnalysis {
 
   Set<Anomaly> broken() {
     Set<Anomaly> broken = EnumSet.noneOf(Anomaly.class);
-    counts.keySet().stream().filter(forbidden::contains).forEach(broken::add);
+    if (!restsOnGuess) {
+      counts.keySet().stream().filter(forbidden::contains).forEach(broken::add);
+    }
     return broken;
   }
 
@@ -357,6 +437,12 @@ final class TransactionAnalysis {
    * are ruled out only by anomalies found without it.
    */
   ModelLattice.Impossible impossible() {
+    if (restsOnGuess) {
+      return ModelLattice.impossible(Set.of());
+    }
+    if (ruledOutByAll != null) {
+      return ModelLattice.weakestFirst(ruledOutByAll);
+    }
     if (promise != null) {
       return ModelLattice.impossible(certain, counts.keySet(), promise.weakest());
     }

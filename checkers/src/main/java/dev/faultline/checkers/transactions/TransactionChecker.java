@@ -45,14 +45,25 @@ public final class TransactionChecker implements Checker {
   private final TransactionOptions options;
   private final boolean searches;
   private final boolean showsOrder;
+  private final InitialState initial;
 
   /** Creates a checker for histories of {@code workload}, configured by {@code options}. */
   public TransactionChecker(Workload workload, TransactionOptions options) {
-    this(workload, options.normalized(), /* searches= */ true, /* showsOrder= */ false);
+    this(
+        workload,
+        options.normalized(),
+        /* searches= */ true,
+        /* showsOrder= */ false,
+        InitialState.UNDECLARED);
   }
 
   private TransactionChecker(
-      Workload workload, TransactionOptions options, boolean searches, boolean showsOrder) {
+      Workload workload,
+      TransactionOptions options,
+      boolean searches,
+      boolean showsOrder,
+      InitialState initial) {
+    this.initial = initial;
     this.workload = workload;
     this.options = options;
     this.searches = searches;
@@ -64,12 +75,21 @@ public final class TransactionChecker implements Checker {
    * is incomplete, so its verdict is INVALID or UNKNOWN.
    */
   public TransactionChecker fastPassOnly() {
-    return new TransactionChecker(workload, options, /* searches= */ false, showsOrder);
+    return new TransactionChecker(workload, options, /* searches= */ false, showsOrder, initial);
   }
 
   /** Returns a checker that adds the order of a valid history to the details of its result. */
   public TransactionChecker withOrder() {
-    return new TransactionChecker(workload, options, searches, /* showsOrder= */ true);
+    return new TransactionChecker(workload, options, searches, /* showsOrder= */ true, initial);
+  }
+
+  /**
+   * Returns a checker for a database that began in {@code state}. By default the database is empty,
+   * unless reads return values that no transaction wrote. A verdict that then depends on the
+   * initial state is UNKNOWN.
+   */
+  public TransactionChecker withInitialState(InitialState state) {
+    return new TransactionChecker(workload, options, searches, showsOrder, state);
   }
 
   @Override
@@ -91,8 +111,12 @@ public final class TransactionChecker implements Checker {
   @Override
   public CheckResult check(Recording recording, Budget budget) {
     long startNanos = System.nanoTime();
-    Transactions transactions = TransactionReader.read(recording.history(), workload);
-    return report(analyse(transactions, startNanos, budget), startNanos);
+    Transactions transactions = TransactionReader.read(recording.history(), workload, initial);
+    TransactionAnalysis analysis = analyse(transactions, startNanos, budget);
+    if (mayRestOnGuess(transactions, analysis)) {
+      analysis = withoutGuess(analysis, recording.history(), startNanos, budget);
+    }
+    return report(analysis, startNanos);
   }
 
   /**
@@ -105,19 +129,55 @@ public final class TransactionChecker implements Checker {
   public CheckResult check(Path file, Budget budget) throws IOException {
     long startNanos = System.nanoTime();
     Observations observations = new Observations();
-    Transactions transactions = TransactionReader.read(file, workload, observations).orElse(null);
+    Transactions transactions =
+        TransactionReader.read(file, workload, initial, observations).orElse(null);
     UnaryOperator<CheckResult> withEvidence = observations::require;
     if (transactions == null) {
       History history = HistoryImport.read(file, Optional.of(HistoryFormat.NDJSON));
       if (history.otherOrder().isPresent() || history.doubt().isPresent()) {
         return check(history, budget);
       }
-      transactions = TransactionReader.read(history, workload);
+      transactions = TransactionReader.read(history, workload, initial);
       withEvidence = result -> Observations.require(history, result);
     }
     TransactionAnalysis analysis = analyse(transactions, startNanos, budget);
-    transactions.problems.locate(file);
+    if (mayRestOnGuess(transactions, analysis)) {
+      analysis =
+          withoutGuess(
+              analysis,
+              HistoryImport.read(file, Optional.of(HistoryFormat.NDJSON)),
+              startNanos,
+              budget);
+    }
+    try {
+      analysis.transactions.problems.locate(file);
+    } catch (IOException | RuntimeException unused) {
+      // The verdict stands, and problems are identified by their events instead.
+    }
     return withEvidence.apply(report(analysis, startNanos));
+  }
+
+  private static boolean mayRestOnGuess(Transactions transactions, TransactionAnalysis analysis) {
+    return transactions.earlierData != HeldBefore.Evidence.NONE && !analysis.broken().isEmpty();
+  }
+
+  /**
+   * Upholds the violations of {@code guessed} only if the history is invalid from every initial
+   * state.
+   */
+  private TransactionAnalysis withoutGuess(
+      TransactionAnalysis guessed, History history, long startNanos, Budget budget) {
+    TransactionAnalysis general =
+        analyse(
+            TransactionReader.read(history, workload, InitialState.UNCONSTRAINED),
+            startNanos,
+            budget);
+    if (general.broken().isEmpty()) {
+      guessed.restsOnGuess();
+      return guessed;
+    }
+    // A corrupt value is better reported as such than as a stale read of the initial state.
+    return guessed.transactions.earlierData == HeldBefore.Evidence.WEAK ? guessed : general;
   }
 
   private TransactionAnalysis analyse(Transactions transactions, long startNanos, Budget budget) {

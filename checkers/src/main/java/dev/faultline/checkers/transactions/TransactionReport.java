@@ -22,6 +22,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,8 @@ final class TransactionReport {
           Anomaly.FUTURE_READ,
           Anomaly.G1A,
           Anomaly.G1B,
+          Anomaly.G1,
+          Anomaly.PREDICATE_READ_MISS,
           Anomaly.DUPLICATE_ELEMENTS,
           Anomaly.INCOMPATIBLE_ORDER,
           Anomaly.GARBAGE_READ);
@@ -86,10 +89,15 @@ final class TransactionReport {
     analysis.counts.keySet().forEach(anomaly -> cycles.addAll(analysis.cycles(anomaly)));
     for (Cycle cycle : cycles) {
       CycleExplainer story = new CycleExplainer(analysis.dependencies, cycle);
-      String claim = headline(cycle.anomaly(), CommonName.of(story), story.sentence());
-      Finding finding =
-          add(cycle.anomaly(), claim, null, story.members(), story.proof(), story.staleReader());
-      diagrams.put(finding, CycleDiagram.of(story));
+      addExplained(
+          cycle.anomaly(),
+          story.members(),
+          () ->
+              new Evidence(
+                  headline(cycle.anomaly(), CommonName.of(story), story.sentence()),
+                  story.proof(),
+                  story.staleReader(),
+                  CycleDiagram.of(story)));
     }
   }
 
@@ -100,18 +108,30 @@ final class TransactionReport {
     }
     Anomaly anomaly = refutation.anomaly();
     RefutationExplainer explainer = new RefutationExplainer(analysis.dependencies, refutation);
-    String name = explainer.commonName();
-    Finding finding =
-        add(
-            anomaly,
-            headline(anomaly, name, explainer.sentence()),
-            null,
-            refutation.members(),
-            explainer.proof(),
-            explainer.staleReader());
-    String diagram = explainer.diagram(name == null ? anomaly.title() : anomaly.titled(name));
-    if (diagram != null) {
-      diagrams.put(finding, diagram);
+    addExplained(
+        anomaly,
+        refutation.members(),
+        () -> {
+          String name = explainer.commonName();
+          return new Evidence(
+              headline(anomaly, name, explainer.sentence()),
+              explainer.proof(),
+              explainer.staleReader(),
+              explainer.diagram(name == null ? anomaly.title() : anomaly.titled(name)));
+        });
+  }
+
+  private record Evidence(
+      String claim, List<String> proof, @Nullable Integer culprit, @Nullable String diagram) {}
+
+  private void addExplained(
+      Anomaly anomaly, List<Integer> members, Supplier<Evidence> explanation) {
+    Evidence evidence =
+        Explanations.attempt(
+            explanation, failure -> new Evidence(anomaly.headline(failure), List.of(), null, null));
+    Finding finding = add(anomaly, evidence.claim, null, members, evidence.proof, evidence.culprit);
+    if (evidence.diagram != null) {
+      diagrams.put(finding, evidence.diagram);
     }
   }
 
@@ -122,9 +142,15 @@ final class TransactionReport {
       List<Integer> members,
       List<String> proof,
       @Nullable Integer culprit) {
-    List<String> lines = new ArrayList<>(labels.introduce(members));
+    List<String> lines =
+        new ArrayList<>(
+            Explanations.<List<String>>attempt(() -> labels.introduce(members), List::of));
     lines.addAll(proof);
     lines.addAll(promise());
+    if (analysis.isOneOfSeveralMatchings()) {
+      lines.add(
+          "some elements were appended more than once; every other way to match them with their appends has a violation too");
+    }
     Finding finding =
         new Finding(
                 broken.contains(anomaly) ? Finding.Severity.VIOLATION : Finding.Severity.WARNING,

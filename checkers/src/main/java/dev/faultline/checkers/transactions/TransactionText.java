@@ -64,6 +64,7 @@ record TransactionText(Transactions transactions) {
   /** Formats the micro-operations from {@code first} (inclusive) to {@code end} (exclusive). */
   static String operations(Transactions transactions, int first, int end) {
     return IntStream.range(first, end)
+        .filter(op -> !transactions.scans.reads().get(op))
         .mapToObj(op -> operation(transactions, op))
         .collect(Collectors.joining(" "));
   }
@@ -76,7 +77,14 @@ record TransactionText(Transactions transactions) {
    * Formats a micro-operation, showing at most {@code elements} elements of a list that it read.
    */
   static String operation(Transactions transactions, int op, int elements) {
+    Selection selection = transactions.selection(op);
+    if (selection != null) {
+      return "[scan " + selection.text() + " " + rows(transactions, op, elements) + "]";
+    }
     String key = transactions.versions.keyName(transactions.key(op));
+    if (transactions.isDelete(op)) {
+      return "[delete " + key + "]";
+    }
     String value =
         transactions.isWrite(op)
             ? transactions.versions.text(transactions.value(op))
@@ -105,5 +113,57 @@ record TransactionText(Transactions transactions) {
       out.append(i == from ? "" : " ").append(transactions.versions.text(element));
     }
     return out.append(']').toString();
+  }
+
+  private static String rows(Transactions transactions, int scan, int most) {
+    if (!transactions.get(transactions.transactionOf(scan)).isOk()) {
+      return "?";
+    }
+    int[] rows =
+        IntStream.range(scan + 1, transactions.scans.reads().nextClearBit(scan + 1))
+            .filter(transactions::isRead)
+            .toArray();
+    return IntStream.of(rows)
+        .limit(most)
+        .mapToObj(row ->
+            transactions.versions.keyName(transactions.key(row)) + "=" + seen(transactions, row))
+        .collect(Collectors.joining(" ", "{", rows.length > most ? " …}" : "}"));
+  }
+
+  /**
+   * Returns a clause that says what the transaction called {@code reader} found in {@code read}.
+   */
+  static String observation(Transactions transactions, int read, String reader) {
+    VersionTable versions = transactions.versions;
+    String key = versions.keyName(transactions.key(read));
+    Selection selection = transactions.selection(read);
+    if (selection != null) {
+      return reader
+          + "'s scan of "
+          + selection.text()
+          + (transactions.isOmitted(read)
+              ? " did not return " + key
+              : " returned " + key + "=" + seen(transactions, read));
+    }
+    int seen = transactions.seen(read);
+    return reader
+        + " read "
+        + (versions.isInitial(seen)
+            ? "the initial state of " + key
+            : key
+                + (transactions.workload == Workload.APPEND ? " up to " : "=")
+                + versions.text(seen));
+  }
+
+  /** Names a write, as in {@code append of 1 to x}. */
+  static String change(Transactions transactions, int write) {
+    String key = transactions.versions.keyName(transactions.key(write));
+    if (transactions.isDelete(write)) {
+      return "delete of " + key;
+    }
+    return (transactions.workload == Workload.APPEND ? "append of " : "write of ")
+        + transactions.versions.text(transactions.value(write))
+        + " to "
+        + key;
   }
 }

@@ -2,9 +2,14 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.transactions.graph.IntList;
+import dev.faultline.checkers.transactions.search.Scans;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -24,6 +29,9 @@ final class Transactions {
 
   private static final int UNKNOWN_READ = -2;
 
+  /** The entry of a scan in the key column. */
+  private static final Json NO_KEY = new Json.Obj(Map.of());
+
   /** The approximate memory of a transaction, excluding its micro-operations. */
   private static final long TRANSACTION_BYTES = 56;
 
@@ -31,6 +39,29 @@ final class Transactions {
   final VersionTable versions = new VersionTable();
   final ListStore lists = new ListStore(versions);
   final HistoryProblems problems = new HistoryProblems();
+
+  final Scans scans = Scans.none();
+
+  /**
+   * The keys whose reads are ignored, because a transaction that was left out may have changed
+   * them.
+   */
+  final BitSet ignoredKeys = new BitSet();
+
+  /** The keys that may have held any value when the history began. */
+  final BitSet unknownInitially = new BitSet();
+
+  /** The reads of lists that do not start with their declared initial elements. */
+  final BitSet lackInitialElements = new BitSet();
+
+  /** The reads of a key that their scan had already returned. */
+  final BitSet duplicateRows = new BitSet();
+
+  /** What the history suggests about its undeclared initial state. */
+  HeldBefore.Evidence earlierData = HeldBefore.Evidence.NONE;
+
+  private final Map<Integer, Selection> selections = new HashMap<>();
+  private @Nullable OpenReads openReads;
 
   private final List<Transaction> all = new ArrayList<>();
 
@@ -68,13 +99,17 @@ final class Transactions {
     firsts.add(keys.size());
   }
 
+  /** Adds a write. A delete is a write of null. */
   void addWrite(int key, Json value) {
+    addWrite(key, versions.version(key, versions.values.encode(value)));
+  }
+
+  void addWrite(int key, int version) {
     for (int before = firsts.get(count() - 1); before < keys.size(); before++) {
       if (isWrite(before) && key(before) == key) {
         versions.overwrote(before, value(before));
       }
     }
-    int version = versions.version(key, versions.values.encode(value));
     versions.wrote(keys.size(), version, all.getLast().isFailed());
     add(key, version, WRITE);
   }
@@ -95,6 +130,44 @@ final class Transactions {
       add(key, versions.initial(key), 0);
     } else {
       add(key, versions.version(key, versions.values.encode(seen)), 1);
+    }
+  }
+
+  void addListRead(int key, int[] elements) {
+    add(key, lists.add(key, elements), elements.length);
+  }
+
+  /** Adds a scan. It accesses no key itself; {@link #addScanned} adds its reads. */
+  void addScan(Selection selection) {
+    selections.put(operations(), selection);
+    addUnknownRead(versions.key(NO_KEY));
+  }
+
+  /** Adds a key that the latest scan covers, with the value returned, or null if it was omitted. */
+  void addScanned(int key, @Nullable Json value) {
+    scans.reads().set(operations());
+    if (value == null) {
+      scans.omitted().set(operations());
+      addUnknownRead(key);
+    } else {
+      addRead(key, value);
+    }
+  }
+
+  /** Changes the version that the read of a register observed. */
+  void setSeen(int read, int version) {
+    values.set(read, version);
+    lengths.set(read, versions.isInitial(version) ? 0 : 1);
+  }
+
+  /** Forgets the results of all reads of {@link #ignoredKeys}. */
+  void forgetIgnoredReads() {
+    for (int op = 0; !ignoredKeys.isEmpty() && op < operations(); op++) {
+      if (!isWrite(op) && ignoredKeys.get(key(op))) {
+        values.set(op, versions.initial(key(op)));
+        lengths.set(op, UNKNOWN_READ);
+        scans.omitted().clear(op);
+      }
     }
   }
 
@@ -156,10 +229,16 @@ final class Transactions {
     return owners.get(versions.write(version));
   }
 
-  /** Returns whether {@code operation} is its transaction's first access to its key. */
+  /**
+   * Returns whether {@code operation} is its transaction's first access to its key, not counting
+   * scans that omitted it.
+   */
   boolean isFirst(int operation) {
+    if (isOmitted(operation)) {
+      return false;
+    }
     int before = first(transactionOf(operation));
-    while (key(before) != key(operation)) {
+    while (key(before) != key(operation) || isOmitted(before)) {
       before++;
     }
     return before == operation;
@@ -177,6 +256,45 @@ final class Transactions {
   /** Returns whether {@code operation} is a read with a known result. */
   boolean isRead(int operation) {
     return lengths.get(operation) >= 0;
+  }
+
+  boolean isDelete(int operation) {
+    return isWrite(operation) && versions.code(value(operation)) == VersionTable.ABSENT;
+  }
+
+  /** Returns whether {@code operation} stands for a key that a scan covered and did not return. */
+  boolean isOmitted(int operation) {
+    return scans.omitted().get(operation);
+  }
+
+  /** Returns whether {@code operation} is a read of a register that does not identify its write. */
+  boolean isOpen(int operation) {
+    return isOmitted(operation)
+        || (workload == Workload.WR && isRead(operation) && versions.isAmbiguous(value(operation)));
+  }
+
+  /** Returns whether the open {@code read} has the result that observing {@code version} gives. */
+  boolean explains(int version, int read) {
+    if (versions.isInitial(version) && unknownInitially.get(key(read))) {
+      return true;
+    }
+    return isOmitted(read)
+        ? !Objects.requireNonNull(selection(read))
+            .matches(versions.values.decode(versions.code(version)))
+        : versions.code(version) == versions.code(value(read));
+  }
+
+  /** Returns what the scan of {@code operation} selects, or null if it is not part of a scan. */
+  @Nullable Selection selection(int operation) {
+    return selections.get(scans.statement(operation));
+  }
+
+  /** Returns the possible sources of the open reads. The history must be complete. */
+  OpenReads openReads() {
+    if (openReads == null) {
+      openReads = new OpenReads(this);
+    }
+    return openReads;
   }
 
   int key(int operation) {

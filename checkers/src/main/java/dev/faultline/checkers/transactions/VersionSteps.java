@@ -2,6 +2,7 @@ package dev.faultline.checkers.transactions;
 
 import dev.faultline.checkers.transactions.StepGraph.Step;
 import dev.faultline.checkers.transactions.graph.Deadline;
+import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,12 +83,22 @@ record VersionSteps(
    * ascending order.
    */
   private int[] versions(int key) {
-    return accesses.get(key).stream()
-        .flatMapToInt(access -> IntStream.of(access.read(), access.written()))
-        .filter(version -> version != Access.NONE && !transactions.versions.isInitial(version))
-        .sorted()
-        .distinct()
-        .toArray();
+    IntList all = new IntList();
+    for (Access access : accesses.get(key)) {
+      all.add(access.read());
+      all.add(access.written());
+    }
+    int[] sorted = all.toArray();
+    Arrays.sort(sorted);
+    IntList distinct = new IntList();
+    int previous = Access.NONE;
+    for (int version : sorted) {
+      if (version != previous && !transactions.versions.isInitial(version)) {
+        distinct.add(version);
+      }
+      previous = version;
+    }
+    return distinct.toArray();
   }
 
   private void byList(ListOrders orders, int key, List<Step> steps) {

@@ -3,6 +3,7 @@ package dev.faultline.checkers.transactions;
 import dev.faultline.checkers.history.LongTable;
 import dev.faultline.checkers.history.ValuePool;
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.transactions.graph.IntList;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns dense integer IDs to keys and versions, and records the write of each version. A version
@@ -28,6 +30,9 @@ final class VersionTable {
 
   /** The write index of a version that no transaction wrote. */
   private static final int NONE = -1;
+
+  /** The code of null, which is the value of a key that does not exist. */
+  static final long ABSENT = 0;
 
   private final Map<Json, Integer> keys = new HashMap<>();
   private final List<Json> names = new ArrayList<>();
@@ -56,6 +61,9 @@ final class VersionTable {
   /** For each version that a failed transaction and another both wrote, a failed write. */
   private final NavigableMap<Integer, Integer> retried = new TreeMap<>();
 
+  /** The written versions that a read cannot tell from the initial state of their key. */
+  private final BitSet likeInitial = new BitSet();
+
   private boolean resolvesRetries = true;
 
   int keys() {
@@ -74,7 +82,7 @@ final class VersionTable {
       spelledWithoutQuotes.add(JsonWriter.toString(name));
     }
     byCode.add(new LongTable());
-    initial.add(add(key, 0));
+    initial.add(add(key, ABSENT));
     return key;
   }
 
@@ -90,6 +98,26 @@ final class VersionTable {
         : JsonWriter.toString(names.get(key));
   }
 
+  Json name(int key) {
+    return names.get(key);
+  }
+
+  /** Returns {@code key} as it is written as the name of a member of a JSON object. */
+  static String spelling(Json key) {
+    return key instanceof Json.Text(String text) ? text : JsonWriter.toString(key);
+  }
+
+  /**
+   * Returns the key that the name of a JSON member stands for, or null if two keys are spelled like
+   * it.
+   */
+  @Nullable Json keySpelled(String name) {
+    if (!spelledWithoutQuotes.contains(name)) {
+      return Json.of(name);
+    }
+    return keys.containsKey(Json.of(name)) ? null : JsonReader.parse(name);
+  }
+
   int count() {
     return keyOf.size();
   }
@@ -100,11 +128,16 @@ final class VersionTable {
   }
 
   /**
-   * Records that {@code version}, which no transaction wrote, is the initial value of its register.
+   * Records that the register {@code key} held the value with {@code code} when the history began.
    */
-  void beganWith(int version) {
-    initial.set(keyOf.get(version), version);
-    beganIn(version);
+  void beganWith(int key, long code) {
+    codes[initial(key)] = code;
+    held.set(initial(key), code != ABSENT);
+  }
+
+  /** Records that a read of {@code version} may also have observed the initial state. */
+  void resemblesInitial(int version) {
+    likeInitial.set(version);
   }
 
   /**
@@ -138,7 +171,8 @@ final class VersionTable {
     return version;
   }
 
-  private int add(int key, long code) {
+  /** Adds a version that is distinct from all others, even those with the same value. */
+  int add(int key, long code) {
     int version = keyOf.size();
     if (version == codes.length) {
       codes = Arrays.copyOf(codes, Math.addExact(version, version >> 1));
@@ -200,7 +234,8 @@ final class VersionTable {
   }
 
   boolean isAmbiguous(int version) {
-    return (!again.isEmpty() && again.containsKey(version))
+    return likeInitial.get(version)
+        || (!again.isEmpty() && again.containsKey(version))
         || (!resolvesRetries && !retried.isEmpty() && retried.containsKey(version));
   }
 
@@ -229,14 +264,9 @@ final class VersionTable {
     return codes[version];
   }
 
-  /**
-   * Formats the value of {@code version} for display. An initial state without a value is {@code
-   * nil}.
-   */
+  /** Formats the value of {@code version} for display. A key that does not exist is {@code nil}. */
   String text(int version) {
-    return isInitial(version) && codes[version] == 0
-        ? "nil"
-        : JsonWriter.toString(values.decode(codes[version]));
+    return codes[version] == ABSENT ? "nil" : JsonWriter.toString(values.decode(codes[version]));
   }
 
   long sizeBytes() {

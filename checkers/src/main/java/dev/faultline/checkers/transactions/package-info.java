@@ -64,16 +64,22 @@
  * edge for every pair. The reads of an indeterminate transaction are ignored, because it may have
  * aborted.
  *
- * <p>The database may have contained data before the test. {@code HeldBefore} distinguishes that
- * data from garbage reads.
+ * <p>A delete is a write of null. {@code ScanExpander} turns a range or predicate read into a read
+ * of each key that it covers. Several writes may explain a missing row or a repeated value. The
+ * fast pass leaves such {@code OpenReads} to the search, unless only the initial state explains
+ * them.
+ *
+ * <p>The database may have contained data before the test. {@code HeldBefore} infers it unless it
+ * is declared, and {@code TransactionChecker} then upholds INVALID only if no initial state avoids
+ * it.
  *
  * <p>A numeric key and a string key are distinct even if they are spelled alike, and are displayed
  * differently if both occur.
  *
  * <p>Malformed input is reported as such, never as an anomaly. A transaction that cannot be parsed
- * may have written anything, so reads of unknown values are then not reported as anomalies. A key
- * to which the same element was appended twice is ambiguous and is excluded. A failed append does
- * not count if the model forbids aborted reads.
+ * may have written anything, so the reads of its keys are then ignored. A key to which the same
+ * element was appended twice is excluded, unless {@code RepeatedElements} can try every
+ * interpretation. A failed append does not count if the model forbids aborted reads.
  *
  * <p>The fast pass deliberately differs from Elle in five ways. Reading a value that no transaction
  * wrote is an anomaly ({@code garbage-read}). An absent list and an empty list are the same state.
@@ -99,8 +105,8 @@
  *         .check(new TransactionChecker(Workload.APPEND, TransactionOptions.standard()));
  * }</pre>
  *
- * <p>Tested by {@code GoldenSetTest} (which compares with Elle), {@code IsolationOracleTest} and
- * {@code TransactionReaderTest}.
+ * <p>Tested by {@code GoldenSetTest} (which compares with Elle), {@code IsolationOracleTest},
+ * {@code PredicateOracleTest} and {@code TransactionReaderTest}.
  */
 @NullMarked
 package dev.faultline.checkers.transactions;

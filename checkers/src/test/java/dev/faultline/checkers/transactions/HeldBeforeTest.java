@@ -21,12 +21,14 @@ class HeldBeforeTest {
         "WR | r 1 32, w 1 40, r 1 32 | INVALID | T1",
         "WR | w 1 40, r 1 32 | INVALID | garbage-read",
         "WR | r 1 32, r 1 33, w 1 40 | INVALID | garbage-read",
-        "WR | r 2 null, r 1 32, w 1 40 | INVALID | garbage-read",
-        "WR | r 1 32, w 2 32, w 1 40 | INVALID | garbage-read",
+        "WR | r 2 null, r 1 32, w 1 40 | UNKNOWN | --initial-state",
+        "WR | r 2 null, r 1 32, w 1 40, r 1 32 | INVALID | Stale read",
+        "WR | r 1 32, r 2 5, w 2 6, w 2 5 | UNKNOWN | --initial-state",
+        "WR | r 1 32, w 2 32, w 1 40 | UNKNOWN | --initial-state",
         "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9] | VALID | 1 key already had a value",
         "APPEND | r 1 [7], append 1 9, r 1 [7,8,9] | INVALID | saw 8 in 1",
         "APPEND | r 1 [7,8], append 1 9, r 1 [7,8,9], r 1 [7,8] | INVALID | T1",
-        "APPEND | r 2 null, r 1 [7,8], append 1 9, r 1 [7,8,9] | INVALID | saw 7 in 1",
+        "APPEND | r 2 null, r 1 [7,8], append 1 9, r 1 [7,8,9] | UNKNOWN | --initial-state",
         "APPEND | append 1 9, r 1 [9,7] | INVALID | saw 7 in 1",
       })
   void preexistingValuesAreDistinguishedFromGarbage(

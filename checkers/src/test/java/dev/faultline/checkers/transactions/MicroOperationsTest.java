@@ -3,7 +3,6 @@ package dev.faultline.checkers.transactions;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.transactions.TransactionReader.MicroOperations;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +27,7 @@ class MicroOperationsTest {
     assertThat(problem(lists, "[[\"w\",\"x\",1]]"))
         .isEqualTo("unknown micro-operation (workload append has r and append) [\"w\",\"x\",1]");
     assertThat(problem(registers, "[[\"append\",\"x\",1]]"))
-        .startsWith("unknown micro-operation (workload wr has r and w)");
+        .startsWith("unknown micro-operation (workload wr has r, w, insert, delete, scan and rp)");
   }
 
   @Test

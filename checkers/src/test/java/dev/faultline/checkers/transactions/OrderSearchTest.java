@@ -217,7 +217,11 @@ class OrderSearchTest {
   private static boolean replays(
       Transactions transactions, Level level, int[] commits, int[] snapshots) {
     return Replay.firstUnexplained(
-            transactions, level, new Schedule(commits, snapshots), Deadline.never())
+            transactions,
+            transactions.scans,
+            level,
+            new Schedule(commits, snapshots),
+            Deadline.never())
         == null;
   }
 

@@ -105,10 +105,10 @@ class RegisterHistoriesTest {
   }
 
   @Test
-  void aValueWrittenTwiceIsAProblemOnlyIfItWasRead() {
+  void aValueWrittenTwiceIsLeftToTheSearch() {
     assertThat(problems(Txns.registers("0 ok w x 1", "1 ok w x 1", "2 ok w x 2; r x 2"))).isZero();
     Txns read = Txns.registers("0 ok w x 1", "1 ok w x 1", "2 ok r x 1");
-    assertThat(problems(read)).isEqualTo(1);
+    assertThat(problems(read)).isZero();
     assertThat(read.dependencies()).isEmpty();
     assertThat(read.anomalies()).isEmpty();
   }

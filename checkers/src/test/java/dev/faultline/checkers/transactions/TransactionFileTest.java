@@ -89,17 +89,15 @@ class TransactionFileTest {
   @Test
   void namesLineAndOperationOfWhatIsMalformed() throws IOException {
     CheckResult unknown =
-        sameBothWays(WRITE_SKEW.replace("[\"append\",\"x\",-7]", "[\"cas\",\"x\",-7]"));
+        sameBothWays(WRITE_SKEW.replace("[\"append\",\"x\",-7]", "[\"cas\",\"z\",-7]"));
     assertThat(unknown.verdict().word()).isEqualTo("INVALID"); // The rest still shows it.
     assertThat(String.valueOf(unknown.details().members().get("problems")))
         .contains(
             "line 8, column 74: unknown micro-operation (workload append has r and append)"
-                + " [\"cas\",\"x\",-7]");
-    CheckResult twice = sameBothWays(WRITE_SKEW.replace("-7", "1"));
-    assertThat(twice.verdict().word()).isEqualTo("UNKNOWN");
-    assertThat(twice.summary())
-        .contains(
-            "line 8, column 74: value 1 of key x is written more than once, first by event #0");
+                + " [\"cas\",\"z\",-7]");
+    CheckResult sameKey =
+        sameBothWays(WRITE_SKEW.replace("\"append\",\"x\",-7", "\"cas\",\"x\",-7"));
+    assertThat(sameKey.verdict().word()).isEqualTo("UNKNOWN"); // It may have emptied x.
   }
 
   @Test
@@ -172,11 +170,11 @@ class TransactionFileTest {
   @Test
   void namesTheEventWhereThereIsNoFile() throws IOException {
     Path file =
-        Files.writeString(directory.resolve("history.ndjson"), WRITE_SKEW.replace("-7", "1"));
+        Files.writeString(directory.resolve("history.ndjson"), WRITE_SKEW.replace("-7", "null"));
     CheckResult result =
         HistoryFile.open(file)
             .check(new TransactionChecker(Workload.APPEND, TransactionOptions.standard()));
-    assertThat(result.summary()).contains("event #7: value 1 of key x is written more than once");
+    assertThat(result.summary()).contains("event #7: a write of null");
   }
 
   @Test
@@ -215,7 +213,7 @@ class TransactionFileTest {
         {"process":1,"type":"ok","f":"txn","value":[["r","x",[1]]]}
         """;
     assertThat(sameBothWays(lost).verdict().word()).isEqualTo("UNKNOWN");
-    String garbage = lost.replace("[\"append\",\"x\"]", "[\"append\",\"y\",1]");
+    String garbage = lost.replace("[\"append\",\"x\"]", "[\"append\",\"x\",2]");
     CheckResult result = sameBothWays(garbage);
     assertThat(result.verdict().word()).isEqualTo("INVALID");
     Sentences.check(Anomaly.GARBAGE_READ, result);

@@ -38,7 +38,8 @@ class TransactionReaderTest {
     for (int seed = 0; seed < HISTORIES; seed++) {
       String text = new RandomFile(new Random(seed), workload).text();
       Transactions streamed =
-          TransactionReader.read(file(text), workload, new Observations()).orElseThrow();
+          TransactionReader.read(file(text), workload, InitialState.UNDECLARED, new Observations())
+              .orElseThrow();
       Transactions inMemory = TransactionReader.read(HistoryReader.read(file(text)), workload);
       assertThat(columns(streamed))
           .as("seed " + seed + "\n" + text)
@@ -138,7 +139,8 @@ class TransactionReaderTest {
 
   private Transactions read(String text, Workload workload) throws IOException {
     Path file = file(text);
-    Optional<Transactions> streamed = TransactionReader.read(file, workload, new Observations());
+    Optional<Transactions> streamed =
+        TransactionReader.read(file, workload, InitialState.UNDECLARED, new Observations());
     return streamed.isPresent()
         ? streamed.get()
         : TransactionReader.read(HistoryReader.read(file), workload);

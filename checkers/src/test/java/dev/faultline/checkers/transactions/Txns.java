@@ -3,7 +3,6 @@ package dev.faultline.checkers.transactions;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
-import dev.faultline.checkers.transactions.TransactionReader.MicroOperations;
 import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.Dependency;
 import dev.faultline.checkers.transactions.graph.DependencyGraph;

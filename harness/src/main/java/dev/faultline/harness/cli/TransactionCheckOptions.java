@@ -5,6 +5,10 @@ import dev.faultline.checkers.automatic.AutomaticTransactionChecker;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryImport;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonReader;
+import dev.faultline.checkers.json.SyntaxException;
+import dev.faultline.checkers.transactions.InitialState;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
 import dev.faultline.checkers.transactions.Workload;
@@ -67,6 +71,13 @@ final class TransactionCheckOptions {
   boolean wfrKeys;
 
   @Option(
+      names = "--initial-state",
+      paramLabel = "STATE",
+      description =
+          "What the database held before the first transaction: empty, any, or a JSON object of keys and values. Default: inferred.")
+  @Nullable String initialState;
+
+  @Option(
       names = "--fast-pass",
       description =
           "Only look for cycles among known dependencies, without searching for an order of the writes. This is incomplete, so the verdict is INVALID or UNKNOWN.")
@@ -105,6 +116,7 @@ final class TransactionCheckOptions {
   boolean onlyDraws() {
     return svg != null
         && workload == null
+        && initialState == null
         && !namesGuarantee()
         && !(linearizableKeys || sequentialKeys || wfrKeys || fastPass);
   }
@@ -170,8 +182,25 @@ final class TransactionCheckOptions {
                 sequentialKeys,
                 wfrKeys,
                 TransactionOptions.EXAMPLES));
+    checker = initialState == null ? checker : checker.withInitialState(initialState(initialState));
     checker = showsOrder ? checker.withOrder() : checker;
     return fastPass ? checker.fastPassOnly() : checker;
+  }
+
+  private static InitialState initialState(String text) {
+    if (text.equals("empty") || text.equals("any")) {
+      return text.equals("any") ? InitialState.ANY : InitialState.EMPTY;
+    }
+    String problem =
+        "'" + text + "' is not valid; use empty, any, or a JSON object such as {\"x\":100}";
+    try {
+      if (JsonReader.parse(text) instanceof Json.Obj rows) {
+        return InitialState.of(rows);
+      }
+    } catch (SyntaxException e) {
+      throw new UserError("--initial-state", problem + " (" + e.getMessage() + ")");
+    }
+    throw new UserError("--initial-state", problem);
   }
 
   /** The names of all consistency models, for help and completion. */

@@ -65,6 +65,33 @@ class TransactionCheckTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "lost-append-then-timeout.ndjson | --workload=append | 1 | must precede",
+        "crossed-appends-around-timeout.edn | --consistency-model=serializable | 1 | Dirty write (G0)",
+        "delete-null-fine.ndjson | --order | 0 | [delete k]",
+        "delete-op-fine.ndjson | --order | 0 | [delete k]",
+        "delete-null-lost.ndjson | --consistency-model=snapshot-isolation | 1 | Lost update",
+        "predicate-skew.edn | --consistency-model=serializable | 1 | Phantom write skew (G2)",
+        "predicate-skew.edn | --consistency-model=repeatable-read | 0 | repeatable-read",
+        "predicate-fine.edn | --order | 0 | [scan all rows {a=5}]",
+        "scan-skew.ndjson | --order | 1 | Phantom write skew (G2)",
+        "preloaded-and-insert.ndjson | --order | 2 | --initial-state",
+        "preloaded-and-insert.ndjson | --initial-state=any | 0 | already had a value",
+        "preloaded-and-insert.ndjson | --initial-state={\"a\":100} | 0 | already had a value",
+        "preloaded-and-insert.ndjson | --initial-state=empty | 1 | Garbage read",
+        "flag-toggled.ndjson | --consistency-model=serializable | 0 | serializable",
+        "fractured-after-both.ndjson | --order | 1 | Fractured read",
+      })
+  void deletesScansAndEarlierDataGetTheirVerdicts(
+      String file, String options, int status, String text) {
+    Ran ran = check(options, "src/test/resources/transactions/" + file);
+    assertThat(ran.out()).contains(text).doesNotContain("bug in Faultline");
+    assertThat(ran.status()).isEqualTo(status);
+  }
+
   @Test
   void theOrderOfAValidHistoryIsPrinted() throws IOException {
     String file = write("stale.ndjson", STALE);

@@ -59,8 +59,7 @@ public enum Anomaly implements Finding.Kind {
   G_NONADJACENT_ITEM_REALTIME("G-nonadjacent-item-realtime"),
   G2_ITEM_REALTIME("G2-item-realtime"),
 
-  // These are never reported directly: they generalize the anomalies above, or require predicate
-  // reads.
+  // These generalize the anomalies above. G-single to G2 are reported for predicate reads.
   G1("G1"),
   G1_PROCESS("G1-process"),
   G1_REALTIME("G1-realtime"),
@@ -91,7 +90,15 @@ public enum Anomaly implements Finding.Kind {
   CAUSALITY_VIOLATION("causality-violation"),
   OTV_PROCESS("OTV-process"),
   FRACTURED_READ_PROCESS("fractured-read-process"),
-  CAUSALITY_VIOLATION_PROCESS("causality-violation-process");
+  CAUSALITY_VIOLATION_PROCESS("causality-violation-process"),
+
+  /**
+   * Predicate-many-preceders: a scan missed a row of a transaction that its own transaction
+   * observed.
+   */
+  PMP("PMP"),
+  /** A scan missed a row that a chain of reads leads to. */
+  CAUSALITY_VIOLATION_PREDICATE("causality-violation-predicate");
 
   private final String word;
 
@@ -104,7 +111,21 @@ public enum Anomaly implements Finding.Kind {
    * special case of it.
    */
   public boolean isFound() {
-    return compareTo(G2_ITEM_REALTIME) <= 0 || compareTo(OTV) >= 0;
+    return compareTo(G1) <= 0
+        || (compareTo(G_SINGLE) >= 0 && compareTo(G2_REALTIME) <= 0)
+        || compareTo(PREDICATE_READ_MISS) >= 0;
+  }
+
+  /**
+   * Returns the class of this anomaly if it needs an anti-dependency of a predicate read: G2 for
+   * G2-item.
+   */
+  public Anomaly overPredicates() {
+    return switch (this) {
+      case FRACTURED_READ -> PMP;
+      case CAUSALITY_VIOLATION -> CAUSALITY_VIOLATION_PREDICATE;
+      default -> named(word.replace("-item", "")).orElseThrow();
+    };
   }
 
   /** Returns the name used in the literature, such as {@code G-single-item}. */
@@ -131,7 +152,9 @@ public enum Anomaly implements Finding.Kind {
       case FRACTURED_READ -> "Fractured read";
       case FRACTURED_READ_PROCESS -> titled("Fractured or stale read");
       case CAUSALITY_VIOLATION -> "Causality violation";
-      case CAUSALITY_VIOLATION_PROCESS -> titled("Causality violation");
+      case PMP -> titled("Phantom read");
+      case CAUSALITY_VIOLATION_PROCESS, CAUSALITY_VIOLATION_PREDICATE ->
+          titled("Causality violation");
       case G1A, G1B -> titled("Dirty read");
       case G0, G0_PROCESS, G0_REALTIME -> titled("Write cycle");
       case G1C, G1C_PROCESS, G1C_REALTIME -> titled("Circular information flow");
@@ -212,6 +235,8 @@ public enum Anomaly implements Finding.Kind {
       case FRACTURED_READ_PROCESS -> List.of(CAUSALITY_VIOLATION_PROCESS);
       case CAUSALITY_VIOLATION -> List.of(G_SINGLE_ITEM, CAUSALITY_VIOLATION_PROCESS);
       case CAUSALITY_VIOLATION_PROCESS -> List.of(G_SINGLE_ITEM_PROCESS);
+      case PMP -> List.of(CAUSALITY_VIOLATION_PREDICATE);
+      case CAUSALITY_VIOLATION_PREDICATE -> List.of(G_SINGLE);
       default -> List.of();
     };
   }

@@ -143,8 +143,10 @@ public enum ConsistencyModel {
       case MONOTONIC_VIEW -> List.of(Anomaly.G_MONOTONIC);
       case MONOTONIC_SNAPSHOT_READ -> List.of(Anomaly.G_MSR);
       case MONOTONIC_ATOMIC_VIEW -> List.of(Anomaly.OTV);
-      case READ_ATOMIC -> List.of(Anomaly.INTERNAL, Anomaly.FUTURE_READ, Anomaly.FRACTURED_READ);
-      case CAUSAL_CERONE -> List.of(Anomaly.CAUSALITY_VIOLATION);
+      case READ_ATOMIC ->
+          List.of(Anomaly.INTERNAL, Anomaly.FUTURE_READ, Anomaly.FRACTURED_READ, Anomaly.PMP);
+      case CAUSAL_CERONE ->
+          List.of(Anomaly.CAUSALITY_VIOLATION, Anomaly.CAUSALITY_VIOLATION_PREDICATE);
       case STRONG_SESSION_MONOTONIC_ATOMIC_VIEW -> List.of(Anomaly.OTV_PROCESS);
       case STRONG_SESSION_READ_ATOMIC -> List.of(Anomaly.FRACTURED_READ_PROCESS);
       case STRONG_SESSION_CAUSAL -> List.of(Anomaly.CAUSALITY_VIOLATION_PROCESS);

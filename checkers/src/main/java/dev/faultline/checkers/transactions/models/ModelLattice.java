@@ -117,6 +117,11 @@ public final class ModelLattice {
         out.add(model);
       }
     }
+    return weakestFirst(out);
+  }
+
+  /** Separates the weakest of the models that are ruled {@code out} from the others. */
+  public static Impossible weakestFirst(Set<ConsistencyModel> out) {
     List<ConsistencyModel> not = new ArrayList<>();
     List<ConsistencyModel> alsoNot = new ArrayList<>();
     out.stream()

@@ -162,7 +162,9 @@ final class CaseAnalysis {
     for (int t = 0; t < history.size; t++) {
       for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
         step();
-        if (history.source[read] == write && t != to) {
+        if (history.source[read] == write
+            && t != to
+            && !history.scans.mayBeStale(history.readOperation[read])) {
           add(new Edge(t, to, RW, history.readOperation[read], operation, assumed));
         }
       }
@@ -273,7 +275,9 @@ final class CaseAnalysis {
         step();
         boolean isVisible =
             level.reads() == Reads.MONOTONIC
-                ? seen.kind == WR && seen.toOperation < missed.fromOperation
+                ? seen.kind == WR
+                    && missed.kind == RW
+                    && seen.toOperation < history.scans.statement(missed.fromOperation)
                 : seen.kind == WR || seen.kind == PROCESS;
         if (isVisible && missed.kind == RW && missed.to == t) {
           return List.of(seen, missed);
@@ -338,6 +342,7 @@ final class CaseAnalysis {
                     history.writeOperation[order.first], history.writeOperation[order.second]))
             .toList();
     return new Case(
+        List.of(),
         assumptions,
         Cycle.classified(
             cycle.stream().mapToInt(edge -> history.origin[edge.from]).toArray(),

@@ -1,9 +1,11 @@
 package dev.faultline.checkers.transactions.search;
 
 import dev.faultline.checkers.transactions.graph.IntList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -41,6 +43,8 @@ public final class CommittedHistory {
     private final IntList readOperations = new IntList();
     private final IntList earlierWrites = new IntList();
     private final IntList laterWrites = new IntList();
+    private final List<OpenRead> openReads = new ArrayList<>();
+    private Scans scans = Scans.none();
 
     /**
      * Creates a builder for a history of {@code keys} keys.
@@ -102,6 +106,18 @@ public final class CommittedHistory {
       laterWrites.add(later);
     }
 
+    /**
+     * Adds a read of a register that has at least one possible source in another transaction or the
+     * initial state.
+     */
+    public void addOpenRead(OpenRead read) {
+      openReads.add(read);
+    }
+
+    public void setScans(Scans scans) {
+      this.scans = scans;
+    }
+
     public CommittedHistory build() {
       return new CommittedHistory(this);
     }
@@ -134,7 +150,14 @@ public final class CommittedHistory {
   final int[] source;
   final int[] readOperation;
 
+  /** The reads that are not in {@link #source}, because the search must choose their sources. */
+  final List<OpenRead> openReads;
+
+  final Scans scans;
+
   private CommittedHistory(Builder builder) {
+    openReads = List.copyOf(builder.openReads);
+    scans = builder.scans;
     lists = builder.lists;
     keys = builder.keys;
     size = builder.origins.size();
@@ -164,7 +187,104 @@ public final class CommittedHistory {
     }
   }
 
-  /** Returns whether the known order of the writes to every key is total. */
+  /** Returns a builder with the transactions and writes of this history, but no reads. */
+  private Builder withoutReads() {
+    Builder copy = new Builder(lists, keys);
+    copy.setScans(scans);
+    for (int t = 0; t < size; t++) {
+      int unused = copy.addTransaction(origin[t], process[t], invocation[t], completion[t]);
+      for (int write = firstWrite[t]; write < firstWrite[t + 1]; write++) {
+        unused = copy.addWrite(key[write], writeOperation[write]);
+      }
+    }
+    for (int write = 0; write < writer.length; write++) {
+      for (int i = later.start(write); i < later.end(write); i++) {
+        copy.addOrder(write, later.get(i));
+      }
+    }
+    return copy;
+  }
+
+  /**
+   * Returns a copy with the reads {@code open}, in which those of {@code resolved} are ordinary
+   * reads.
+   */
+  private Builder copy(List<OpenRead> open, List<OpenRead> resolved) {
+    Builder copy = withoutReads();
+    open.forEach(copy::addOpenRead);
+    int next = 0;
+    for (int t = 0; t < size; t++) {
+      for (int read = firstRead[t]; read <= firstRead[t + 1]; read++) {
+        boolean isEnd = read == firstRead[t + 1];
+        while (next < resolved.size()
+            && resolved.get(next).reader() == t
+            && (isEnd || resolved.get(next).operation() < readOperation[read])) {
+          OpenRead each = resolved.get(next++);
+          copy.addRead(t, sourcesOf(each)[0], each.operation());
+        }
+        if (!isEnd) {
+          copy.addRead(t, source[read], readOperation[read]);
+        }
+      }
+    }
+    return copy;
+  }
+
+  CommittedHistory withOpenReads(List<OpenRead> reads) {
+    return copy(reads, List.of()).build();
+  }
+
+  /**
+   * Returns this history without open reads, but with those of {@code reads} that have one source.
+   */
+  CommittedHistory resolving(List<OpenRead> reads) {
+    return copy(List.of(), reads.stream().filter(read -> sourcesOf(read).length == 1).toList())
+        .build();
+  }
+
+  /** Returns this history without the anti-dependencies of the keys that scans omitted. */
+  public CommittedHistory allowingPhantoms() {
+    Builder copy = copy(openReads, List.of());
+    copy.setScans(new Scans(scans.reads(), scans.omitted(), true));
+    return copy.build();
+  }
+
+  /** Returns this history with its read-only transactions concurrent to all others. */
+  CommittedHistory withUntimedReaders() {
+    Builder copy = copy(openReads, List.of());
+    for (int t = 0; t < size; t++) {
+      if (firstWrite[t] == firstWrite[t + 1]) {
+        copy.invocations.set(t, NONE);
+        copy.completions.set(t, NEVER);
+      }
+    }
+    return copy.build();
+  }
+
+  public Scans scans() {
+    return scans;
+  }
+
+  /** Returns whether a key that a scan omitted can cause an anti-dependency. */
+  boolean mayHavePhantoms() {
+    return !scans.allowsPhantoms()
+        && openReads.stream().anyMatch(read -> scans.omitted().get(read.operation()));
+  }
+
+  /** Returns the writes that {@code read} may have observed. */
+  int[] sourcesOf(OpenRead read) {
+    IntList sources = new IntList();
+    for (int write : read.sources()) {
+      if (writer[write] != read.reader()) {
+        sources.add(write);
+      }
+    }
+    return sources.toArray();
+  }
+
+  /**
+   * Returns whether the writes to every key are totally ordered, and every read has a known source.
+   */
   public boolean isWriteOrderKnown() {
     int[] chain = new int[keys];
     for (int each = 0; each < keys; each++) {
@@ -172,7 +292,7 @@ public final class CommittedHistory {
         chain[each]++;
       }
     }
-    return IntStream.of(chain).sum() == writer.length - keys;
+    return openReads.isEmpty() && IntStream.of(chain).sum() == writer.length - keys;
   }
 
   boolean isInitial(int write) {
@@ -209,9 +329,17 @@ public final class CommittedHistory {
     return predecessors;
   }
 
-  /** Adds the transactions whose writes were read by those in {@code members}. */
+  /** Adds the transactions whose writes may have been read by those in {@code members}. */
   void addSources(BitSet members) {
-    for (int t : members.stream().toArray()) {
+    int[] readers = members.stream().toArray();
+    for (OpenRead read : openReads) {
+      if (Arrays.binarySearch(readers, read.reader()) >= 0) {
+        read.sources().stream()
+            .filter(write -> !isInitial(write))
+            .forEach(write -> members.set(writer[write]));
+      }
+    }
+    for (int t : readers) {
       for (int read = firstRead[t]; read < firstRead[t + 1]; read++) {
         if (!isInitial(source[read])) {
           members.set(writer[source[read]]);
@@ -221,8 +349,8 @@ public final class CommittedHistory {
   }
 
   /**
-   * Returns the history of {@code members} alone. A read of a register that another transaction
-   * wrote is dropped, and a read of a list loses the elements of other transactions. Every
+   * Returns the history of {@code members} alone. A read of a register that another transaction may
+   * have written is dropped, and a read of a list loses the elements of other transactions. Every
    * constraint of the result also holds here, so if the result has no order, neither has this.
    */
   CommittedHistory restrictTo(BitSet members) {
@@ -259,6 +387,18 @@ public final class CommittedHistory {
         } else {
           addKeptSuccessors(write, renamed, part);
         }
+      }
+    }
+    part.setScans(scans);
+    for (OpenRead read : openReads) {
+      if (members.get(read.reader())
+          && read.sources().stream().allMatch(write -> renamed[write] != NONE)) {
+        part.addOpenRead(
+            new OpenRead(
+                Arrays.binarySearch(kept, read.reader()),
+                renamed[read.key()],
+                read.operation(),
+                read.sources().stream().map(write -> renamed[write]).toList()));
       }
     }
     return part.build();

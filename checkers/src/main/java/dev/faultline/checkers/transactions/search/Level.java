@@ -61,7 +61,7 @@ public enum Level {
 
   /** Returns the level that is equivalent to {@code model}, if there is one. */
   public static Optional<Level> of(ConsistencyModel model) {
-    // The two differ only in predicate reads, which histories do not contain.
+    // The two differ only in predicate reads, for which see CommittedHistory.allowingPhantoms.
     return model == ConsistencyModel.REPEATABLE_READ
         ? Optional.of(SERIALIZABLE)
         : Arrays.stream(values()).filter(level -> level.model == model).findFirst();

@@ -6,8 +6,11 @@ import dev.faultline.checkers.transactions.models.Anomaly;
 import dev.faultline.checkers.transactions.models.ModelLattice;
 import dev.faultline.checkers.transactions.search.PolygraphSolver.OutOfMemoryBudgetException;
 import dev.faultline.checkers.transactions.search.Refutation.Case;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +23,12 @@ public final class OrderSearch {
   /** The largest set for which cases are listed. Their graph has quadratically many edges. */
   private static final int MAX_EXPLAINED = 500;
 
+  /** The most combinations of sources of open reads for which cases are listed. */
+  private static final int MAX_COMBINATIONS = 64;
+
+  /** The size above which a short proof matters more than finding the weakest violated level. */
+  private static final int MAX_READABLE = 32;
+
   private static final String REPORT_BUG = "; this is a bug in Faultline, please report it";
 
   private final Deadline deadline;
@@ -29,6 +38,10 @@ public final class OrderSearch {
   private CommittedHistory history;
 
   private Level level;
+
+  private int combinations;
+  private boolean isContradicted;
+  private boolean omitsSources;
 
   private OrderSearch(CommittedHistory history, Level level, Deadline deadline, long memoryBytes) {
     this.history = history;
@@ -73,9 +86,9 @@ public final class OrderSearch {
   }
 
   private Solver solver(CommittedHistory part, Level wanted) {
-    return wanted.isWeak()
+    return wanted.isWeak() && part.openReads.isEmpty()
         ? new VisibilitySaturation(part, wanted, deadline)
-        : new PolygraphSolver(part, wanted, deadline, memoryBytes);
+        : new Portfolio(part, wanted, deadline, memoryBytes);
   }
 
   private Outcome explain(BitSet core) {
@@ -86,22 +99,143 @@ public final class OrderSearch {
       if (!shrinkIfRefuted(history, level)) {
         return contradiction();
       }
+      if (history.size > MAX_READABLE) {
+        omitDistantSources();
+      }
       do {
         minimize();
-      } while (weaken());
+      } while (weaken()
+          || (!omitsSources
+              && history.mayHavePhantoms()
+              && shrinkIfRefuted(history.allowingPhantoms(), level)));
+      dropNeedlessOpenReads();
+      omitDistantSources();
       isMinimal = true;
       if (history.size <= MAX_EXPLAINED) {
-        CaseAnalysis analysis = new CaseAnalysis(history, level, deadline);
-        cases = analysis.cases();
-        if (analysis.foundOrder()) {
-          return contradiction();
-        }
+        cases = cases(history.openReads, List.of());
       }
-    } catch (OutOfTimeException | OutOfMemoryBudgetException unused) {
-      // The verdict stands. Only its explanation is less concise.
+      if (isContradicted) {
+        return contradiction();
+      }
+    } catch (RuntimeException unused) {
+      // Usually a limit was reached. The verdict stands, and only its explanation is less concise.
     }
     return new Refutation(
-        anomaly(cases), IntStream.of(history.origin).boxed().toList(), isMinimal, cases);
+        history.mayHavePhantoms() ? anomaly(cases).overPredicates() : anomaly(cases),
+        IntStream.of(history.origin).sorted().boxed().toList(),
+        isMinimal,
+        omitsSources,
+        cases);
+  }
+
+  /**
+   * Keeps the proof short for a key that was often deleted, which would need a case for each
+   * delete.
+   */
+  private void omitDistantSources() {
+    if (!readsLatestInRealTime(level)) {
+      return;
+    }
+    List<OpenRead> nearby =
+        history.openReads.stream()
+            .map(
+                read -> history.scans.mayBeStale(read.operation()) ? read : withNearbySources(read))
+            .toList();
+    if (!nearby.equals(history.openReads)) {
+      omitsSources = true;
+      history = history.withOpenReads(nearby);
+      minimize();
+      dropNeedlessOpenReads();
+    }
+  }
+
+  /**
+   * Removes the sources that began after the reader completed, and those that were overwritten
+   * before it began. The last of the latter remains if no other does.
+   */
+  private OpenRead withNearbySources(OpenRead read) {
+    int overwrittenAt = Integer.MIN_VALUE;
+    for (int t = 0; t < history.size; t++) {
+      if (history.completion[t] < history.invocation[read.reader()]
+          && history.writeOf(t, read.key()) != CommittedHistory.NONE) {
+        overwrittenAt = Math.max(overwrittenAt, history.invocation[t]);
+      }
+    }
+    int[] sources = history.sourcesOf(read);
+    int fallback = sources[0];
+    List<Integer> nearby = new ArrayList<>();
+    for (int write : sources) {
+      int t = history.writer[write];
+      if ((history.isInitial(write) ? -1 : history.completion[t]) < overwrittenAt) {
+        fallback = write;
+      } else if (history.isInitial(write)
+          || history.invocation[t] < history.completion[read.reader()]) {
+        nearby.add(write);
+      }
+    }
+    if (Math.max(1, nearby.size()) == sources.length) {
+      return read;
+    }
+    return nearby.isEmpty()
+        ? read.from(fallback)
+        : new OpenRead(read.reader(), read.key(), read.operation(), nearby);
+  }
+
+  private static boolean readsLatestInRealTime(Level level) {
+    return !level.isWeak() && level.hasRealTimeOrder();
+  }
+
+  private void dropNeedlessOpenReads() {
+    for (int i = history.openReads.size() - 1; i >= 0; i--) {
+      List<OpenRead> rest = new ArrayList<>(history.openReads);
+      rest.remove(i);
+      CommittedHistory part = history.withOpenReads(rest);
+      history = solver(part, level).solve() == null ? part : history;
+    }
+  }
+
+  /**
+   * Splits on the sources of {@code reads} until {@link CaseAnalysis} can refute the history.
+   * Returns an empty list if the cases are too many.
+   */
+  private List<Case> cases(List<OpenRead> reads, List<Refutation.Source> assumed) {
+    CommittedHistory resolved = history.resolving(reads);
+    OpenRead open =
+        reads.stream().filter(read -> history.sourcesOf(read).length > 1).findFirst().orElse(null);
+    if (open == null || solver(resolved, level).solve() == null) {
+      CaseAnalysis analysis = new CaseAnalysis(resolved, level, deadline);
+      List<Case> cases = ++combinations > MAX_COMBINATIONS ? List.of() : analysis.cases();
+      isContradicted |= analysis.foundOrder();
+      return cases.stream().map(each -> withSources(each, assumed)).toList();
+    }
+    Map<List<?>, Case> distinct = new LinkedHashMap<>();
+    for (int write : history.sourcesOf(open)) {
+      List<Refutation.Source> more = new ArrayList<>(assumed);
+      more.add(new Refutation.Source(open.operation(), history.writeOperation[write]));
+      List<Case> cases =
+          cases(
+              reads.stream().map(read -> read.equals(open) ? open.from(write) : read).toList(),
+              more);
+      if (cases.isEmpty()) {
+        return cases;
+      }
+      cases.forEach(
+          each -> distinct.putIfAbsent(List.of(each.sources(), each.assumptions()), each));
+    }
+    return List.copyOf(distinct.values());
+  }
+
+  /** Adds to a case those of {@code assumed} on which its cycle depends. */
+  private static Case withSources(Case each, List<Refutation.Source> assumed) {
+    List<Refutation.Source> used =
+        assumed.stream()
+            .filter(source ->
+                each.steps().stream()
+                    .anyMatch(step ->
+                        step.fromOperation() == source.read()
+                            || step.toOperation() == source.read()))
+            .toList();
+    return new Case(used, each.assumptions(), each.cycle(), each.steps());
   }
 
   private Outcome contradiction() {
@@ -140,6 +274,7 @@ public final class OrderSearch {
   private boolean weaken() {
     for (Level weaker : Level.values()) {
       if (weaker != level
+          && (!omitsSources || readsLatestInRealTime(weaker))
           && ModelLattice.implies(level.model(), weaker.model())
           && shrinkIfRefuted(history, weaker)) {
         return true;

@@ -64,6 +64,10 @@ final class OrderedGraph {
         visit(fixed.get(i), node, NONE, other);
       }
       IntList edges = added[node];
+      steps +=
+          1
+              + (fixed.end(node) - fixed.start(node) + (edges == null ? 0 : edges.size()))
+                  / SCANNED_PER_STEP;
       for (int i = 0; edges != null && i < edges.size() && meeting == NONE; i += 2) {
         if (usable.test(edges.get(i + 1))) {
           visit(edges.get(i), node, edges.get(i + 1), other);
@@ -116,6 +120,9 @@ final class OrderedGraph {
     }
   }
 
+  /** The number of array entries that can be scanned in the time that it takes to visit a node. */
+  private static final int SCANNED_PER_STEP = 16;
+
   private final Deadline deadline;
   private final MoveListener listener;
   private final int[] order;
@@ -123,6 +130,7 @@ final class OrderedGraph {
   private final Direction forward;
   private final Direction backward;
   private long addedEdges;
+  private long steps;
 
   // The last search: its number, the stretch of the order, and where its two sides met.
   private int searches;
@@ -147,6 +155,11 @@ final class OrderedGraph {
 
   int position(int node) {
     return position[node];
+  }
+
+  /** Returns the work done so far, in visits of a node. */
+  long steps() {
+    return steps;
   }
 
   long addedEdges() {
@@ -217,6 +230,7 @@ final class OrderedGraph {
     Arrays.setAll(moved, i -> position[moved[i]]);
     Arrays.sort(moved);
     Arrays.setAll(moved, i -> order[moved[i]]);
+    steps += moved.length + (upper - lower) / SCANNED_PER_STEP;
     boolean later = side == forward;
     int step = later ? 1 : -1;
     int free = later ? lower : upper;

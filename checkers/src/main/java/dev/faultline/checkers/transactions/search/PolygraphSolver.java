@@ -8,14 +8,19 @@ import dev.faultline.checkers.transactions.graph.Deadline;
 import dev.faultline.checkers.transactions.graph.IntList;
 import dev.faultline.checkers.transactions.search.Trail.Nogood;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,8 +42,12 @@ import org.jspecify.annotations.Nullable;
  *   <li>Add the edges, which moves some transactions. If they close a cycle, learn a nogood and
  *       retract decisions. The order stays as it is, so unrelated repairs need not be repeated.
  * </ol>
+ *
+ * <p>An {@link OpenRead} is violated if the last write before its snapshot does not explain it. One
+ * of its {@linkplain ReadRepair repairs} must then hold. Each is a further variable, which is
+ * pruned and decided in the same way, and has edges only if it is true.
  */
-final class PolygraphSolver implements Solver {
+final class PolygraphSolver implements ResumableSolver {
 
   /** Thrown when the search exceeds its memory budget. */
   static final class OutOfMemoryBudgetException extends RuntimeException {
@@ -53,16 +62,14 @@ final class PolygraphSolver implements Solver {
   /** The approximate memory of an added edge, which is stored at both ends in growing arrays. */
   private static final int EDGE_BYTES = 24;
 
-  /** The number of conflicts after which a search without session order tries one with it. */
-  private static final int CONFLICTS_BEFORE_SESSIONS = 100;
+  /** The most repairs of a read that are all tested before one is chosen. */
+  private static final int MAX_REPAIRS_PRUNED = 8;
 
-  /** The two groups of edges that order two writes. The edges of a group have one target. */
-  private enum Group {
-    OVERWRITE,
-    READERS
-  }
-
-  private static final List<Group> GROUPS = List.of(Group.values());
+  /**
+   * Two writes are ordered by two groups of edges: one from the first writer, and this one from its
+   * readers.
+   */
+  private static final int READERS = 1;
 
   private final CommittedHistory history;
   private final Level level;
@@ -92,6 +99,22 @@ final class PolygraphSolver implements Solver {
   /** The writes that were in a violation that could not be pruned. */
   private final WorkList undecided;
 
+  /** The same two lists for the open reads, by index. */
+  private final WorkList uncheckedReads;
+
+  private final WorkList undecidedReads;
+
+  /** For each open read, the write that it observed when it was last examined. */
+  private final int[] observed;
+
+  private final Map<ReadRepair, Integer> repairLiterals = new HashMap<>();
+
+  /** For each variable of a repair, its edges. Null for a pair of writes. */
+  private final List<int @Nullable []> repairEdges = new ArrayList<>();
+
+  private @Nullable Schedule solution;
+  private boolean hasEnded;
+  private long steps;
   private final IntList sources = new IntList();
   private final BitSet core = new BitSet();
   private long decisions;
@@ -99,23 +122,27 @@ final class PolygraphSolver implements Solver {
 
   /** A stack without duplicates. */
   private static final class WorkList {
-    final IntList writes = new IntList();
+    final IntList items = new IntList();
     final boolean[] contains;
 
     WorkList(int capacity) {
       contains = new boolean[capacity];
     }
 
-    void push(int write) {
-      if (!contains[write]) {
-        contains[write] = true;
-        writes.add(write);
+    boolean isEmpty() {
+      return items.isEmpty();
+    }
+
+    void push(int item) {
+      if (!contains[item]) {
+        contains[item] = true;
+        items.add(item);
       }
     }
 
     int pop() {
-      contains[writes.last()] = false;
-      return writes.removeLast();
+      contains[items.last()] = false;
+      return items.removeLast();
     }
   }
 
@@ -139,72 +166,187 @@ final class PolygraphSolver implements Solver {
     previous = new int[writes];
     unchecked = new WorkList(writes);
     undecided = new WorkList(writes);
+    observed = new int[history.openReads.size()];
+    uncheckedReads = new WorkList(observed.length);
+    undecidedReads = new WorkList(observed.length);
   }
 
   @Override
   public @Nullable Schedule solve() {
-    return solve(Long.MAX_VALUE);
+    boolean unused = advance(Long.MAX_VALUE);
+    return solution;
   }
 
-  /** Returns a solution, or null if there is none or {@code maxConflicts} is reached. */
-  private @Nullable Schedule solve(long maxConflicts) {
-    addKnownAntiDependencies();
-    int[] order = fixed.sort();
-    if (order == null) {
-      core.or(fixed.transactions(fixed.cycle()));
-      history.addSources(core);
-      return null;
+  @Override
+  public boolean advance(long slice) {
+    if (graph == null && !hasEnded) {
+      start();
     }
-    graph = new OrderedGraph(fixed, order, this::moved, deadline);
-    link(order);
-    while (conflicts < maxConflicts) {
+    long before = hasEnded ? 0 : steps + graph().steps();
+    while (!hasEnded && steps++ + graph().steps() - before < slice) {
       deadline.check();
       if (trail.sizeBytes() + graph().addedEdges() * EDGE_BYTES > memoryBytes) {
         throw new OutOfMemoryBudgetException();
       }
       Nogood conflict = propagate();
       if (conflict != null) {
-        conflicts++;
-        if (!trail.learn(conflict)) {
-          traceCore(conflict);
-          return null;
-        }
-        Schedule inSessions = conflicts == CONFLICTS_BEFORE_SESSIONS ? solveInSessions() : null;
-        if (inSessions != null) {
-          return inSessions;
-        }
-      } else if (!unchecked.writes.isEmpty()) {
+        learn(conflict);
+      } else if (!unchecked.isEmpty()) {
         repair(unchecked.pop(), /* mayDecide= */ false);
-      } else if (!undecided.writes.isEmpty()) {
+      } else if (!uncheckedReads.isEmpty()) {
+        repairRead(uncheckedReads.pop(), /* mayDecide= */ false);
+      } else if (!undecided.isEmpty()) {
         repair(undecided.pop(), /* mayDecide= */ true);
-      } else {
-        return fixed.schedule(graph().order());
+      } else if (!undecidedReads.isEmpty()) {
+        repairRead(undecidedReads.pop(), /* mayDecide= */ true);
+      } else if (!scheduleViolatedReads()) {
+        solution = fixed.schedule(graph().order()).withSources(history, observed);
+        hasEnded = true;
       }
     }
-    return null;
+    return hasEnded;
+  }
+
+  private void start() {
+    addKnownAntiDependencies();
+    int[] order = fixed.sort();
+    if (order == null) {
+      core.or(fixed.transactions(fixed.cycle()));
+      history.addSources(core);
+      hasEnded = true;
+      return;
+    }
+    graph = new OrderedGraph(fixed, order, this::moved, deadline);
+    link(order);
+    int[] latest = IntStream.range(0, history.keys).toArray();
+    for (int i = 0; i < observed.length; i++) {
+      int key = history.openReads.get(i).key();
+      observed[i] = latest[key]; // The previous read of the key is usually close by.
+      boolean unused = isExplained(i);
+      latest[key] = observed[i];
+    }
+    boolean unused = scheduleViolatedReads();
+  }
+
+  private void learn(Nogood conflict) {
+    conflicts++;
+    if (!trail.learn(conflict)) {
+      traceCore(conflict);
+      hasEnded = true;
+    }
   }
 
   /**
-   * Makes a limited attempt to find a solution that also respects sessions, if the level does not
-   * require that. Most databases provide one, and the extra edges leave far less to search.
+   * Schedules the open reads that the current order does not explain, and returns whether there are
+   * any.
    */
-  private @Nullable Schedule solveInSessions() {
-    if (level.hasSessionOrder() || level.hasRealTimeOrder()) {
-      return null;
+  private boolean scheduleViolatedReads() {
+    for (int i = observed.length - 1; i >= 0; i--) {
+      if (!isExplained(i)) {
+        uncheckedReads.push(i);
+      }
     }
-    Level stronger =
-        level == Level.SERIALIZABLE ? Level.SESSION_SERIALIZABLE : Level.SESSION_SNAPSHOT_ISOLATION;
-    return new PolygraphSolver(history, stronger, deadline, memoryBytes - trail.sizeBytes())
-        .solve(history.size);
+    return !uncheckedReads.isEmpty();
+  }
+
+  /** Updates the write that an open read observes, and returns whether it explains the result. */
+  private boolean isExplained(int index) {
+    deadline.check();
+    steps++;
+    OpenRead read = history.openReads.get(index);
+    int snapshot = graph().position(fixed.snapshot(read.reader()));
+    int write = observed[index];
+    while (next[write] != NONE && commitPosition(next[write]) < snapshot) {
+      write = next[write];
+    }
+    boolean mayBeStale = history.scans.mayBeStale(read.operation());
+    while (commitPosition(write) >= snapshot
+        || (mayBeStale && !history.isInitial(write) && !read.accepts(write))) {
+      write = previous[write];
+    }
+    observed[index] = write;
+    return read.accepts(write);
+  }
+
+  /** Rules out or assigns repairs of an open read, if the current order violates it. */
+  private void repairRead(int index, boolean mayDecide) {
+    if (isExplained(index)) {
+      return;
+    }
+    OpenRead read = history.openReads.get(index);
+    int wrong = history.writer[observed[index]];
+    List<ReadRepair> repairs = repairs(read, wrong);
+    int wanted = mayDecide || repairs.size() > MAX_REPAIRS_PRUNED ? 1 : 2;
+    IntList possible = new IntList();
+    IntList negations = new IntList();
+    boolean hasPruned = false;
+    for (int i = 0; i < repairs.size() && possible.size() < wanted; i++) {
+      int literal = literal(repairs.get(i));
+      negations.add(literal ^ 1);
+      if (!trail.holds(literal ^ 1)) {
+        Nogood cycle = cycleOf(literal);
+        if (cycle == null) {
+          possible.add(literal);
+        } else {
+          trail.imply(literal ^ 1, cycle);
+          hasPruned = true;
+        }
+      }
+    }
+    if (negations.size() == repairs.size() && possible.size() <= 1) {
+      int[] nodes =
+          IntStream.of(read.reader(), wrong).filter(t -> t != NONE).map(fixed::commit).toArray();
+      Nogood unrepaired = new Nogood(negations.toArray(), nodes, List.of());
+      if (possible.isEmpty()) {
+        learn(unrepaired);
+      } else {
+        trail.imply(possible.get(0), unrepaired);
+      }
+    } else if (mayDecide && !hasPruned) { // What was pruned is propagated before any decision.
+      decisions++;
+      trail.decide(possible.get(0));
+    } else {
+      undecidedReads.push(index);
+      return;
+    }
+    uncheckedReads.push(index);
+  }
+
+  /**
+   * Returns all ways to hide the write of {@code wrong} from {@code read}, the smallest move first.
+   */
+  private List<ReadRepair> repairs(OpenRead read, int wrong) {
+    List<ReadRepair> repairs = new ArrayList<>();
+    if (wrong != NONE) {
+      repairs.add(new ReadRepair(read.reader(), wrong, NONE));
+    }
+    for (int source : history.sourcesOf(read)) {
+      if (!history.isInitial(source)
+          && !precedesInTime(read.reader(), history.writer[source])
+          && !precedesInTime(history.writer[source], wrong)) {
+        repairs.add(new ReadRepair(read.reader(), wrong, history.writer[source]));
+      }
+    }
+    steps += repairs.size();
+    repairs.sort(Comparator.comparingInt(repair -> repair.displacement(fixed, graph())));
+    return repairs;
+  }
+
+  /**
+   * Returns whether the level's real-time order puts one transaction before another, which saves a
+   * search.
+   */
+  private boolean precedesInTime(int one, int other) {
+    return level.hasRealTimeOrder()
+        && other != NONE
+        && history.completion[one] < history.invocation[other];
   }
 
   private OrderedGraph graph() {
     return Objects.requireNonNull(graph);
   }
 
-  /**
-   * Puts the readers of each write before one write that is known to follow it, if there is one.
-   */
+  /** Puts the readers of each write before the writes that are known to follow it. */
   private void addKnownAntiDependencies() {
     for (int write = 0; write < next.length; write++) {
       Adjacency later = history.later;
@@ -218,7 +360,27 @@ final class PolygraphSolver implements Solver {
       for (int i = readers.start(write); i < readers.end(write) && overwriter != NONE; i++) {
         fixed.add(fixed.snapshot(readers.get(i)), fixed.commit(overwriter));
       }
+      if (later.end(write) > later.start(write) + 1 && readers.end(write) > readers.start(write)) {
+        // A reader that writes the key comes directly after the write that it read.
+        int afterReaders =
+            overwriter == NONE ? junctionAfterReaders(write) : fixed.commit(overwriter);
+        for (int i = later.start(write); i < later.end(write); i++) {
+          fixed.add(afterReaders, fixed.commit(history.writer[later.get(i)]));
+        }
+      }
     }
+  }
+
+  /**
+   * Returns a node that follows all readers of {@code write}, which saves an edge for each reader
+   * and overwriter.
+   */
+  private int junctionAfterReaders(int write) {
+    int junction = fixed.addJunction();
+    for (int i = readers.start(write); i < readers.end(write); i++) {
+      fixed.add(fixed.snapshot(readers.get(i)), junction);
+    }
+    return junction;
   }
 
   /**
@@ -307,8 +469,20 @@ final class PolygraphSolver implements Solver {
       variables.put(pair, variable);
       firstWrites.add(first);
       firstWrites.add(second);
+      repairEdges.add(null);
     }
     return 2 * variable + (firstWrites.get(2 * variable) == first ? 0 : 1);
+  }
+
+  private int literal(ReadRepair repair) {
+    return repairLiterals.computeIfAbsent(
+        repair,
+        unused -> {
+          firstWrites.add(NONE);
+          firstWrites.add(NONE);
+          repairEdges.add(repair.edges(fixed));
+          return 2 * trail.addVariable();
+        });
   }
 
   /** Draws the consequences of all new assignments, and returns a conflict if there is one. */
@@ -324,7 +498,7 @@ final class PolygraphSolver implements Solver {
       }
       if (!applied.get(literal)) {
         applied.set(literal);
-        for (Group group : GROUPS) {
+        for (int group = 0; group < groups(literal); group++) {
           graph().add(sources(literal, group), target(literal, group), literal);
         }
       }
@@ -335,7 +509,7 @@ final class PolygraphSolver implements Solver {
   private void retract(int literal) {
     if (applied.get(literal)) {
       applied.clear(literal);
-      for (Group group : GROUPS) {
+      for (int group = 0; group < groups(literal); group++) {
         graph().remove(sources(literal, group), target(literal, group), literal);
       }
     }
@@ -347,10 +521,10 @@ final class PolygraphSolver implements Solver {
    * through both has a shortcut through one.
    */
   private @Nullable Nogood cycleOf(int literal) {
-    if (history.isInitial(firstWrites.get(literal ^ 1))) {
+    if (repairEdges.get(literal >> 1) == null && history.isInitial(firstWrites.get(literal ^ 1))) {
       return new Nogood(new int[] {literal}, new int[0], List.of());
     }
-    for (Group group : GROUPS) {
+    for (int group = 0; group < groups(literal); group++) {
       if (graph().closesCycle(sources(literal, group), target(literal, group), any -> true)) {
         Nogood nogood = tracedCycle(literal);
         boolean isPermanent = Arrays.stream(nogood.literals).skip(1).allMatch(trail::isPermanent);
@@ -372,11 +546,23 @@ final class PolygraphSolver implements Solver {
     return new Nogood(literals.toArray(), nodes.toArray(), List.of());
   }
 
+  /**
+   * Returns the number of groups of edges that {@code literal} has. The edges of a group have one
+   * target.
+   */
+  private int groups(int literal) {
+    int[] edges = repairEdges.get(literal >> 1);
+    return edges == null ? 2 : (literal & 1) == 0 ? edges.length / 2 : 0;
+  }
+
   /** Returns the sources of a group of edges, in a list that the next call overwrites. */
-  private IntList sources(int literal, Group group) {
+  private IntList sources(int literal, int group) {
     int first = firstWrites.get(literal);
     sources.truncate(0);
-    if (group == Group.READERS) {
+    int[] edges = repairEdges.get(literal >> 1);
+    if (edges != null) {
+      sources.add(edges[2 * group]);
+    } else if (group == READERS) {
       int overwriter = history.writer[firstWrites.get(literal ^ 1)];
       for (int i = readers.start(first); i < readers.end(first); i++) {
         if (readers.get(i) != overwriter) {
@@ -389,9 +575,13 @@ final class PolygraphSolver implements Solver {
     return sources;
   }
 
-  private int target(int literal, Group group) {
+  private int target(int literal, int group) {
+    int[] edges = repairEdges.get(literal >> 1);
+    if (edges != null) {
+      return edges[2 * group + 1];
+    }
     int overwriter = history.writer[firstWrites.get(literal ^ 1)];
-    return group == Group.READERS ? fixed.commit(overwriter) : fixed.snapshot(overwriter);
+    return group == READERS ? fixed.commit(overwriter) : fixed.snapshot(overwriter);
   }
 
   /**
@@ -446,7 +636,7 @@ final class PolygraphSolver implements Solver {
       open.addAll(nogood.premises);
       for (int literal : nogood.literals) {
         for (int write : new int[] {firstWrites.get(literal), firstWrites.get(literal ^ 1)}) {
-          if (!history.isInitial(write)) {
+          if (write != NONE && !history.isInitial(write)) {
             core.set(history.writer[write]);
           }
         }
@@ -473,10 +663,13 @@ final class PolygraphSolver implements Solver {
       violated += isViolated(previous[write]) ? 1 : 0;
     }
     int writes = next.length - history.keys;
-    return "it had placed %d of %s, after %s and %s"
+    return "it had placed %d of %s%s, after %s and %s"
         .formatted(
             writes - violated,
             Counted.of(writes, "write"),
+            observed.length == 0
+                ? ""
+                : " and was matching " + Counted.of(observed.length, "read") + " with them",
             Counted.of(decisions, "decision"),
             Counted.of(conflicts, "conflict"));
   }

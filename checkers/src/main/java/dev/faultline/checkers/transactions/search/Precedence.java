@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The graph of ordering constraints that hold in every order that satisfies a level.
  *
  * <p>Under snapshot isolation a transaction has two nodes, its snapshot and its commit. Under the
- * other levels they are the same node. The remaining nodes are points in real time, which keep the
- * number of real-time edges linear.
+ * other levels they are the same node. The remaining nodes are junctions, such as points in real
+ * time, which keep the number of edges linear.
  */
 final class Precedence {
 
@@ -70,13 +70,18 @@ final class Precedence {
     return (transaction << shift) + shift;
   }
 
-  /** Returns the transaction of {@code node}, or {@code NONE} for a point in time. */
+  /** Returns the transaction of {@code node}, or {@code NONE} for a junction. */
   int transaction(int node) {
     return node >> shift < history.size ? node >> shift : NONE;
   }
 
   int nodes() {
     return nodes;
+  }
+
+  /** Adds a node that belongs to no transaction, and returns it. */
+  int addJunction() {
+    return nodes++;
   }
 
   /** Adds an edge. Self-loops are ignored. */
@@ -194,9 +199,27 @@ final class Precedence {
         early += writer > t ? 1 : 0;
       }
     }
-    return early > reads / MAX_EARLY_READS_ONE_IN
-        ? byDepth()
-        : IntStream.range(0, history.size).toArray();
+    return early > reads / MAX_EARLY_READS_ONE_IN ? byDepth() : byCompletion();
+  }
+
+  /**
+   * Returns the order of the history, but with each untimed reader just after the last write that
+   * it read.
+   */
+  private int[] byCompletion() {
+    long[] places = new long[history.size];
+    for (int t = 0; t < history.size; t++) {
+      long place = 2L * t;
+      if (history.invocation[t] == NONE) {
+        place = NONE;
+        for (int read = history.firstRead[t]; read < history.firstRead[t + 1]; read++) {
+          place = Math.max(place, 2L * history.writer[history.source[read]] + 1);
+        }
+      }
+      places[t] = place << Integer.SIZE | t;
+    }
+    Arrays.sort(places);
+    return Arrays.stream(places).mapToInt(packed -> (int) packed).toArray();
   }
 
   /**

@@ -9,20 +9,38 @@ import java.util.List;
  *
  * @param anomaly the anomaly that the transactions show, in whichever order they committed
  * @param members the transactions
- * @param isMinimal whether each member is needed; false only if time ran out
+ * @param isMinimal whether each member is needed; false only if the reduction was cut short
+ * @param omitsSources whether sources of open reads that real time rules out are not among the
+ *     members
  * @param cases cases that together cover every order; empty if they are too many to list
  */
 public record Refutation(
-    Anomaly anomaly, List<Integer> members, boolean isMinimal, List<Case> cases)
+    Anomaly anomaly,
+    List<Integer> members,
+    boolean isMinimal,
+    boolean omitsSources,
+    List<Case> cases)
     implements Outcome {
 
   /**
    * The forbidden cycle that some orders of the writes close.
    *
+   * @param sources the writes that the open reads of the cycle are assumed to have observed
    * @param assumptions what these orders have in common
    * @param steps the cause of each edge of {@code cycle}
    */
-  public record Case(List<Assumption> assumptions, Cycle cycle, List<Step> steps) {}
+  public record Case(
+      List<Source> sources, List<Assumption> assumptions, Cycle cycle, List<Step> steps) {
+    public boolean isUnconditional() {
+      return sources.isEmpty() && assumptions.isEmpty();
+    }
+  }
+
+  /**
+   * The assumption that a read observed a write, which is negative for the initial state. Both are
+   * micro-operations.
+   */
+  public record Source(int read, int write) {}
 
   /**
    * The assumption that one write precedes another to the same key, and hence that its transaction

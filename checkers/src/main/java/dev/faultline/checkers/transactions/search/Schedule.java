@@ -1,10 +1,15 @@
 package dev.faultline.checkers.transactions.search;
 
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.IntStream;
+
 /** An order of the committed transactions that satisfies a level. This class is immutable. */
 public final class Schedule implements Outcome {
 
   private final int[] commits;
   private final int[] snapshots;
+  private final Map<Integer, Integer> sources;
 
   /**
    * Creates a schedule.
@@ -13,6 +18,11 @@ public final class Schedule implements Outcome {
    * @param snapshots for each of them, the number of commits that precede its snapshot
    */
   public Schedule(int[] commits, int[] snapshots) {
+    this(commits, snapshots, Map.of());
+  }
+
+  private Schedule(int[] commits, int[] snapshots, Map<Integer, Integer> sources) {
+    this.sources = sources;
     this.commits = commits.clone();
     this.snapshots = snapshots.clone();
   }
@@ -32,5 +42,29 @@ public final class Schedule implements Outcome {
    */
   public int snapshot(int position) {
     return snapshots[position];
+  }
+
+  /**
+   * Returns the write that the {@linkplain OpenRead open read} {@code operation} observes, as a
+   * micro-operation. It is negative for the initial state.
+   */
+  public int source(int operation) {
+    return sources.getOrDefault(operation, CommittedHistory.NONE);
+  }
+
+  /** Returns this schedule with the write that each open read of {@code history} observes. */
+  Schedule withSources(CommittedHistory history, int[] writes) {
+    Map<Integer, Integer> chosen = new HashMap<>();
+    for (int i = 0; i < writes.length; i++) {
+      if (!history.isInitial(writes[i])) {
+        chosen.put(history.openReads.get(i).operation(), history.writeOperation[writes[i]]);
+      }
+    }
+    return new Schedule(commits, snapshots, chosen);
+  }
+
+  /** Returns the same commit order for a level that has no snapshots. */
+  Schedule withoutSnapshots() {
+    return new Schedule(commits, IntStream.range(0, size()).toArray(), sources);
   }
 }

@@ -127,9 +127,17 @@ final class VisibilitySaturation implements Solver {
     if (level.reads() != Reads.MONOTONIC) {
       findVisible(reader, from);
     }
+    int observed = history.firstRead[reader];
     for (int read = history.firstRead[reader]; read < history.firstRead[reader + 1]; read++) {
+      int operation = history.readOperation[read];
+      while (level.reads() == Reads.MONOTONIC
+          && history.readOperation[observed] < history.scans.statement(operation)) {
+        observe(observed++, reader, from);
+      }
       int source = history.source[read];
-      for (int i = 0; overwrittenAt[source] < position[reader] && i < visible.size(); i++) {
+      boolean isStale =
+          overwrittenAt[source] < position[reader] && !history.scans.mayBeStale(operation);
+      for (int i = 0; isStale && i < visible.size(); i++) {
         deadline.check();
         int other = visible.get(i);
         if (position[other] < overwrittenAt[source]
@@ -141,9 +149,6 @@ final class VisibilitySaturation implements Solver {
           return false;
         }
         require(other, history.writer[source], reader);
-      }
-      if (level.reads() == Reads.MONOTONIC) {
-        observe(read, reader, from);
       }
     }
     return true;

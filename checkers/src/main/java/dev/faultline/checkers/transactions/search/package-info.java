@@ -27,6 +27,11 @@
  *       order violates it, so the quadratic number of pairs is never built.
  * </ul>
  *
+ * <p>Deletes, repeated values and scans add {@code OpenRead}s, which several writes can explain.
+ * {@code PolygraphSolver} repairs them along with the writes. For the weak levels, {@code
+ * SourceSearch} tries their sources. If a search does not end quickly, {@code Portfolio} also tries
+ * stronger levels.
+ *
  * <p>If there is no order, the transactions that the refutation used are reduced to a minimal set.
  * {@code CaseAnalysis} then refutes that set again, by a different method, and its cases are the
  * explanation.

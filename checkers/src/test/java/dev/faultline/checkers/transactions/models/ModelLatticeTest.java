@@ -101,11 +101,11 @@ class ModelLatticeTest {
   }
 
   @Test
-  void allCyclesOfItemsAreFoundAndClassesOfThemAreNot() {
+  void cyclesOverItemsAndPredicatesAreFound() {
     assertThat(Anomaly.INTERNAL.isFound()).isTrue();
     assertThat(Anomaly.G2_ITEM_REALTIME.isFound()).isTrue();
-    assertThat(Anomaly.G1.isFound()).isFalse();
-    assertThat(Anomaly.PREDICATE_READ_MISS.isFound()).isFalse();
+    assertThat(Anomaly.G_CURSOR.isFound()).isFalse();
+    assertThat(Anomaly.PREDICATE_READ_MISS.isFound()).isTrue();
   }
 
   private static Map<String, Json> table(String name) throws IOException {

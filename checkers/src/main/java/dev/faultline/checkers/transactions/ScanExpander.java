@@ -1,0 +1,185 @@
+package dev.faultline.checkers.transactions;
+
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonReader;
+import dev.faultline.checkers.json.Members;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns each scan into one read of every key that it covers. The keys are those that occur anywhere
+ * in the history, so all results must be passed to {@link #expect} before the first scan is added.
+ */
+final class ScanExpander {
+  /** The memory that one omitted key takes, including the search. */
+  private static final int OMITTED_KEY_BYTES = 200;
+
+  private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,17}");
+
+  private final Transactions transactions;
+  private final VersionTable versions;
+
+  /** The keys that occur as names of JSON members, which do not tell integers from strings. */
+  private final Set<String> names = new LinkedHashSet<>();
+
+  private final NavigableMap<Json, Integer> sortedKeys = new TreeMap<>(Selection.KEY_ORDER);
+  private @Nullable List<Integer> allKeys;
+  private boolean hasIntegerRanges;
+
+  /**
+   * Whether a row outside its range has shown that the system orders or bounds keys differently.
+   */
+  private boolean distrustsRanges;
+
+  private long capacity = Runtime.getRuntime().maxMemory() / OMITTED_KEY_BYTES;
+
+  ScanExpander(Transactions transactions) {
+    this.transactions = transactions;
+    this.versions = transactions.versions;
+  }
+
+  /** Returns what is wrong with the form of a scan, or null. */
+  static @Nullable String problem(String f, Json argument, Json rows) {
+    if (Selection.parse(f, argument) == null) {
+      return f.equals("scan")
+          ? "a scan whose range is not [from, to] in ascending order"
+          : "an unknown predicate (rp has true, [= value] and [mod divisor remainder])";
+    }
+    boolean isWellFormed =
+        rows instanceof Json.Null
+            || rows instanceof Json.Obj
+            || (rows instanceof Json.Array(List<Json> pairs)
+                && pairs.stream().allMatch(pair -> Members.elements(pair).size() == 2));
+    return isWellFormed ? null : "a scan whose result is neither a map nor a list of [key, value]";
+  }
+
+  /** Registers the keys in the result of a scan. */
+  void expect(Selection selection, Json rows) {
+    boolean isOfIntegers =
+        selection instanceof Selection.Range(Json from, Json to)
+            && (from instanceof Json.Int || to instanceof Json.Int);
+    hasIntegerRanges |= isOfIntegers;
+    List<Json> keys = new ArrayList<>();
+    if (rows instanceof Json.Obj(Map<String, Json> members)) {
+      names.addAll(members.keySet());
+      members
+          .keySet()
+          .forEach(name -> keys.add(isOfIntegers ? integerOrText(name) : Json.of(name)));
+    } else {
+      Members.elements(rows).forEach(pair -> keys.add(Members.elements(pair).getFirst()));
+      keys.forEach(versions::key);
+    }
+    distrustsRanges |=
+        selection instanceof Selection.Range range && !keys.stream().allMatch(range::contains);
+  }
+
+  private static Json integerOrText(String name) {
+    return INTEGER.matcher(name).matches() ? Json.of(Long.parseLong(name)) : Json.of(name);
+  }
+
+  /**
+   * Returns the key that the name of a JSON member stands for. If two keys are spelled so, both are
+   * ignored.
+   */
+  int key(String name) {
+    if (hasIntegerRanges) {
+      int unused = versions.key(integerOrText(name));
+    }
+    Json key = versions.keySpelled(name);
+    if (key != null) {
+      return versions.key(key);
+    }
+    int text = versions.key(Json.of(name));
+    if (!transactions.ignoredKeys.get(text)) {
+      transactions.problems.add(
+          0,
+          HistoryProblems.WHOLE,
+          "a map cannot tell the keys "
+              + name
+              + " and \""
+              + name
+              + "\" apart; use keys of one type");
+    }
+    transactions.ignoredKeys.set(text);
+    transactions.ignoredKeys.set(versions.key(JsonReader.parse(name)));
+    return text;
+  }
+
+  private Collection<Integer> covered(Selection selection) {
+    if (allKeys == null) {
+      names.forEach(this::key);
+      allKeys = IntStream.range(0, versions.keys()).boxed().toList();
+      allKeys.stream()
+          .filter(key -> Selection.isOrdered(versions.name(key)))
+          .forEach(key -> sortedKeys.put(versions.name(key), key));
+    }
+    if (selection instanceof Selection.Range range) {
+      return distrustsRanges ? List.of() : range.of(sortedKeys);
+    }
+    return allKeys;
+  }
+
+  /** Adds a scan, which is micro-operation {@code index} of the latest transaction. */
+  void add(Selection selection, Json result, int index) {
+    Collection<Integer> covered = covered(selection);
+    transactions.addScan(selection);
+    Transaction transaction = transactions.get(transactions.count() - 1);
+    if (!transaction.isOk()) {
+      return;
+    }
+    Consumer<String> problem =
+        text ->
+            transactions.problems.add(
+                transaction.completion(), index, "the scan of " + selection.text() + " " + text);
+    if (result instanceof Json.Null) {
+      problem.accept("has no result; record {} if it returned no rows");
+      return;
+    }
+    Set<Integer> returned = new HashSet<>();
+    for (Map.Entry<Integer, Json> row : rows(result)) {
+      int key = row.getKey();
+      if (selection instanceof Selection.Range range && !range.contains(versions.name(key))) {
+        problem.accept(
+            "returned "
+                + versions.keyName(key)
+                + ", but a range excludes its end and orders strings by code point");
+      }
+      if (!returned.add(key)) {
+        transactions.duplicateRows.set(transactions.operations());
+      }
+      transactions.addScanned(key, row.getValue() instanceof Json.Null ? null : row.getValue());
+    }
+    for (int key : covered) {
+      if (!returned.contains(key)) {
+        if (capacity-- <= 0) {
+          problem.accept("covers more keys than fit in memory; give the check more memory");
+          return;
+        }
+        transactions.addScanned(key, null);
+      }
+    }
+  }
+
+  private List<Map.Entry<Integer, Json>> rows(Json result) {
+    List<Map.Entry<Integer, Json>> rows = new ArrayList<>();
+    if (result instanceof Json.Obj(Map<String, Json> members)) {
+      members.forEach((name, value) -> rows.add(Map.entry(key(name), value)));
+    }
+    for (Json row : Members.elements(result)) {
+      List<Json> pair = Members.elements(row);
+      rows.add(Map.entry(versions.key(pair.getFirst()), pair.getLast()));
+    }
+    return rows;
+  }
+}
