@@ -20,6 +20,8 @@ jdbc:  # A COMMIT that the cluster rejects fails with SQLSTATE 40001, like a dea
   write: insert into kv values (:key, :value) on duplicate key update v = values(v)
   cas: update kv set v = :value where k = :key and v = :expected
   append: insert into kv values (:key, :value) on duplicate key update v = concat(v, ' ', values(v))
+  delete: delete from kv where k = :key
+  scan: select k, v from kv where k >= :from and k < :to
   replica-position: show status like 'wsrep_last_committed'
   replica-dump: select k, v from kv
 

@@ -16,6 +16,8 @@ jdbc:
   write: insert into kv values (:key, :value) on conflict (k) do update set v = excluded.v
   cas: update kv set v = :value where k = :key and v = :expected
   append: insert into kv values (:key, :value) on conflict (k) do update set v = kv.v || ' ' || excluded.v
+  delete: delete from kv where k = :key
+  scan: select k, v from kv where k >= :from and k < :to
 
 variants:  # hunts choose one value of each
   --wal-compression: [default, pglz]

@@ -86,13 +86,15 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
     return operations instanceof Json.Array(List<Json> all)
         ? all.stream()
             .flatMap(each ->
-                each instanceof Json.Array(List<Json> words)
-                        && words.size() == 3
-                        && !words.getFirst().equals(Json.of("r"))
+                each instanceof Json.Array(List<Json> words) && words.size() == 3 && !isRead(words)
                     ? Stream.of(write(text(words.get(1)), text(words.getLast())))
                     : null)
             .toList()
         : List.of();
+  }
+
+  private static boolean isRead(List<Json> microOperation) {
+    return List.of("r", "scan").contains(text(microOperation.getFirst()));
   }
 
   About about() {
@@ -200,9 +202,7 @@ record Subject(Finding finding, List<Integer> invocations, Set<String> writes) {
       case "txn" ->
           history.value(invocation) instanceof Json.Array(List<Json> parts)
               && parts.stream()
-                  .allMatch(part ->
-                      part instanceof Json.Array(List<Json> words)
-                          && words.getFirst().equals(Json.of("r")));
+                  .allMatch(part -> part instanceof Json.Array(List<Json> words) && isRead(words));
       default -> false;
     };
   }

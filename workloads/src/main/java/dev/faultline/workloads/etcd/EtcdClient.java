@@ -9,9 +9,9 @@ import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.replicas.RevisionOrder;
 import dev.faultline.workloads.client.Client;
-import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.client.StoredOperation;
 import dev.faultline.workloads.client.StoredOperation.Effect;
@@ -28,7 +28,6 @@ import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,8 +35,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A client for one node that implements etcd's v3 API, over any transport. It translates operations
@@ -47,12 +44,6 @@ import java.util.stream.Stream;
  * and is recorded in the history as a string so that a checker detects the corruption.
  */
 public final class EtcdClient implements Client {
-
-  private static final String COMMA = ",";
-  private static final Pattern COMMAS = Pattern.compile(COMMA);
-
-  /** A placeholder for the transaction's own revision, which is not known until it commits. */
-  private static final long OWN_REVISION = -1;
 
   private final EtcdTransport etcd;
   private final OpenWatches watches;
@@ -74,6 +65,7 @@ public final class EtcdClient implements Client {
             Operation.Write.class,
             Operation.CompareAndSet.class,
             Operation.Transaction.class,
+            RangeTransaction.class,
             StoredOperation.class,
             LockOperation.class,
             RevisionOperation.class,
@@ -97,7 +89,8 @@ public final class EtcdClient implements Client {
           etcd.call(client -> client.getKVClient().put(bytes(key), number(value)))
               .thenApply(done -> done(operation.value(), done.getHeader().getRevision()));
       case Operation.CompareAndSet swap -> compareAndSet(swap);
-      case Operation.Transaction transaction -> transact(transaction);
+      case Operation.Transaction transaction -> new EtcdTransaction(transaction).perform(etcd);
+      case RangeTransaction transaction -> new EtcdTransaction(transaction).perform(etcd);
       case StoredOperation stored ->
           GuardedWrite.perform(etcd, stored.storedIn(), false, seen -> write(stored, seen));
       case LockOperation lock -> new EtcdLocks(etcd).perform(lock);
@@ -205,64 +198,5 @@ public final class EtcdClient implements Client {
     } catch (NumberFormatException unused) {
       return Json.of(text);
     }
-  }
-
-  /**
-   * Executes a transaction as a read followed by a guarded write. A read-only transaction needs
-   * only the read, and one that only writes registers needs only the write. Lists are stored as
-   * comma-separated elements.
-   */
-  private CompletionStage<Outcome> transact(Operation.Transaction transaction) {
-    List<String> read =
-        transaction.operations().stream()
-            .filter(each -> !(each instanceof MicroOperation.Write))
-            .map(MicroOperation::key)
-            .distinct()
-            .toList();
-    return GuardedWrite.perform(
-        etcd, read, transaction.serializableReads(), seen -> write(transaction, seen));
-  }
-
-  private static GuardedWrite write(Operation.Transaction transaction, GuardedWrite.Snapshot seen) {
-    Map<String, String> before = seen.texts();
-    Map<String, String> puts = new LinkedHashMap<>();
-    List<Json> values = new ArrayList<>();
-    List<Long> revisions = new ArrayList<>();
-    for (MicroOperation each : transaction.operations()) {
-      String key = each.key();
-      String held = puts.containsKey(key) ? puts.get(key) : before.get(key);
-      values.add(
-          switch (each) {
-            case MicroOperation.Read unused ->
-                MicroOperation.read(key, held == null ? Json.NULL : number(held));
-            case MicroOperation.ReadList unused ->
-                MicroOperation.read(key, held == null ? Json.NULL : list(held));
-            case MicroOperation.Write(var unused, long value) -> {
-              puts.put(key, Long.toString(value));
-              yield each.json();
-            }
-            case MicroOperation.Append(var unused, long element) -> {
-              puts.put(key, held == null ? Long.toString(element) : held + COMMA + element);
-              yield each.json();
-            }
-          });
-      revisions.add(puts.containsKey(key) ? OWN_REVISION : seen.modRevision(key));
-    }
-    return new GuardedWrite(
-        puts,
-        revision -> {
-          Stream<Json> known =
-              revisions.stream().map(of -> Json.of(of == OWN_REVISION ? revision : of));
-          Json.Obj meta = new Json.Obj(Map.of("revision", Json.of(revision)));
-          if (puts.isEmpty() && transaction.serializableReads()) {
-            meta = meta.with(RevisionOrder.LOCAL, Json.of(true));
-          }
-          return new Outcome.Ok(
-              new Json.Array(values), meta.with("modRevision", new Json.Array(known.toList())));
-        });
-  }
-
-  private static Json list(String held) {
-    return new Json.Array(COMMAS.splitAsStream(held).map(EtcdClient::number).toList());
   }
 }

@@ -41,7 +41,7 @@ record EtcdRevisions(EtcdTransport etcd) {
       case RevisionOperation.Change change -> change(change, PADDING_BYTES);
       case RevisionOperation.Follow watch -> new EtcdWatch(watch).perform(etcd);
       case RevisionOperation.ReadKeys(List<String> keys, boolean local) ->
-          GuardedWrite.Snapshot.read(etcd, keys, local)
+          GuardedWrite.Snapshot.read(etcd, keys, List.of(), local)
               .thenApply(seen -> found(seen.revision(), seen.found().values()));
       case RevisionOperation.ListKeys(String prefix) -> {
         GetOption all = GetOption.builder().isPrefix(true).build();

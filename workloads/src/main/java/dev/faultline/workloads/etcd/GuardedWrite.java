@@ -6,31 +6,40 @@ import static dev.faultline.workloads.etcd.EtcdTransport.text;
 
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.RangeTransaction;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.GetResponse;
 import io.etcd.jetcd.op.Cmp;
 import io.etcd.jetcd.op.CmpTarget;
 import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.DeleteOption;
 import io.etcd.jetcd.options.GetOption;
 import io.etcd.jetcd.options.PutOption;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 
 /**
  * The write phase of an optimistic read-modify-write operation. Two phases are needed because a put
  * in an etcd transaction cannot use a value that the transaction reads. The write fails without
  * effect if any key that was read has been modified since.
  *
- * @param puts the new values by key; empty if the operation only reads
+ * @param puts the new values by key
+ * @param deletes the keys to delete
  * @param outcome creates the outcome from the revision of the write, or of the read if nothing is
  *     written
  */
-record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
+record GuardedWrite(Map<String, String> puts, Set<String> deletes, LongFunction<Outcome> outcome) {
+  GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
+    this(puts, Set.of(), outcome);
+  }
 
   /**
    * Reads {@code keys}, and then performs the write that {@code then} derives from them.
@@ -43,11 +52,28 @@ record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
       List<String> keys,
       boolean serializable,
       Function<Snapshot, GuardedWrite> then) {
+    return perform(etcd, keys, List.of(), serializable, then);
+  }
+
+  /**
+   * Also reads the ranges of {@code scans}. The write is guarded by each of their keys, whether it
+   * exists or not.
+   */
+  static CompletionStage<Outcome> perform(
+      EtcdTransport etcd,
+      List<String> keys,
+      List<RangeTransaction.Scan> scans,
+      boolean serializable,
+      Function<Snapshot, GuardedWrite> then) {
+    List<String> guarded =
+        Stream.concat(
+                keys.stream(), scans.stream().flatMap(scan -> scan.keys().stream()).distinct())
+            .toList();
     Function<Snapshot, CompletionStage<Outcome>> goOn =
-        seen -> then.apply(seen).write(etcd, keys, seen);
-    return keys.isEmpty()
+        seen -> then.apply(seen).write(etcd, guarded, seen);
+    return guarded.isEmpty()
         ? goOn.apply(new Snapshot(0, Map.of()))
-        : Snapshot.read(etcd, keys, serializable)
+        : Snapshot.read(etcd, keys, scans, serializable)
             .handle((seen, failure) ->
                 failure == null
                     ? goOn.apply(seen)
@@ -56,7 +82,7 @@ record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
   }
 
   private CompletionStage<Outcome> write(EtcdTransport etcd, List<String> guarded, Snapshot seen) {
-    if (puts.isEmpty()) {
+    if (puts.isEmpty() && deletes.isEmpty()) {
       return CompletableFuture.completedFuture(outcome.apply(seen.revision()));
     }
     List<Cmp> unchanged =
@@ -64,10 +90,9 @@ record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
             .map(key ->
                 new Cmp(bytes(key), Cmp.Op.EQUAL, CmpTarget.modRevision(seen.modRevision(key))))
             .toList();
-    List<Op> writes =
-        puts.entrySet().stream()
-            .<Op>map(put -> Op.put(bytes(put.getKey()), bytes(put.getValue()), PutOption.DEFAULT))
-            .toList();
+    List<Op> writes = new ArrayList<>();
+    puts.forEach((key, value) -> writes.add(Op.put(bytes(key), bytes(value), PutOption.DEFAULT)));
+    deletes.forEach(key -> writes.add(Op.delete(bytes(key), DeleteOption.DEFAULT)));
     return etcd.change(unchanged, writes)
         .thenApply(done -> {
           long revision = done.getHeader().getRevision();
@@ -96,19 +121,36 @@ record GuardedWrite(Map<String, String> puts, LongFunction<Outcome> outcome) {
   record Snapshot(long revision, Map<String, KeyValue> found) {
 
     /**
-     * Reads {@code keys} atomically. A single key is read with a plain range request instead of a
-     * transaction, so that the server's read path is also exercised.
+     * Reads {@code keys} and {@code scans} atomically. A single one is read with a plain range
+     * request instead of a transaction, so that the server's read path is also exercised.
      *
      * @param serializable whether the node may serve the read from its possibly stale local state
      */
     static CompletionStage<Snapshot> read(
-        EtcdTransport etcd, List<String> keys, boolean serializable) {
-      GetOption option = GetOption.builder().withSerializable(serializable).build();
-      if (keys.size() == 1) {
-        return etcd.call(client -> client.getKVClient().get(bytes(keys.getFirst()), option))
+        EtcdTransport etcd,
+        List<String> keys,
+        List<RangeTransaction.Scan> scans,
+        boolean serializable) {
+      record Get(String key, GetOption option) {}
+      List<Get> gets = new ArrayList<>();
+      keys.forEach(key ->
+          gets.add(new Get(key, GetOption.builder().withSerializable(serializable).build())));
+      for (RangeTransaction.Scan scan : scans) {
+        gets.add(
+            new Get(
+                scan.from(),
+                GetOption.builder()
+                    .withSerializable(serializable)
+                    .withRange(bytes(scan.to()))
+                    .build()));
+      }
+      if (gets.size() == 1) {
+        Get only = gets.getFirst();
+        return etcd.call(client -> client.getKVClient().get(bytes(only.key()), only.option()))
             .thenApply(range -> of(range.getHeader().getRevision(), List.of(range)));
       }
-      List<Op> reads = keys.stream().<Op>map(key -> Op.get(bytes(key), option)).toList();
+      List<Op> reads =
+          gets.stream().<Op>map(get -> Op.get(bytes(get.key()), get.option())).toList();
       return etcd.change(List.of(), reads)
           .thenApply(done -> of(done.getHeader().getRevision(), done.getGetResponses()));
     }

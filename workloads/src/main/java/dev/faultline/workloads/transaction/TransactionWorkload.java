@@ -2,6 +2,7 @@ package dev.faultline.workloads.transaction;
 
 import com.google.common.collect.Lists;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.transactions.InitialState;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
 import dev.faultline.checkers.transactions.models.ConsistencyModel;
@@ -12,6 +13,7 @@ import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.OperationEvent;
@@ -19,6 +21,7 @@ import dev.faultline.workloads.generator.Supply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -86,6 +89,14 @@ public record TransactionWorkload(
           1,
           64);
 
+  private static final Option<Set<RangeTransactions.Extra>> EXTRAS =
+      Option.subset(
+          "txn-ops",
+          RangeTransactions.Extra.class,
+          "none",
+          "Operations that transactions use besides reads and writes: any of scan (key ranges), delete, and reinsert (deletes of keys that are written again).",
+          "only the wr workloads have deletes and scans");
+
   private static final Option<ConsistencyModel> PROMISE =
       new Option<>(
           "consistency-model",
@@ -110,19 +121,29 @@ public record TransactionWorkload(
         "Transactions that "
             + write
             + " and read them. Checks for the anomalies that --consistency-model forbids, as Elle does.",
-        List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, LENGTH, PROMISE),
+        kind == Kind.WR
+            ? List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, LENGTH, EXTRAS, PROMISE)
+            : List.of(Option.KEYS, Option.OPERATIONS_PER_KEY, LENGTH, PROMISE),
         (chosen, serializableReads) ->
             new TransactionWorkload(
                 kind.word(),
                 kind,
                 serializableReads,
                 chosen.of(PROMISE),
-                Transactions.of(
-                    kind,
-                    chosen.of(Option.KEYS),
-                    chosen.of(Option.OPERATIONS_PER_KEY),
-                    chosen.of(LENGTH),
-                    serializableReads)));
+                generator(kind, chosen, serializableReads)));
+  }
+
+  private static Generator generator(Kind kind, Option.Values chosen, boolean serializableReads) {
+    Transactions plain =
+        Transactions.of(
+            kind,
+            chosen.of(Option.KEYS),
+            chosen.of(Option.OPERATIONS_PER_KEY),
+            chosen.of(LENGTH),
+            serializableReads);
+    return kind == Kind.APPEND || chosen.of(EXTRAS).isEmpty()
+        ? plain
+        : new RangeTransactions(plain, chosen.of(EXTRAS), List.of());
   }
 
   /**
@@ -159,7 +180,9 @@ public record TransactionWorkload(
 
   @Override
   public Set<Class<? extends Operation>> needs() {
-    return Set.of(Operation.Transaction.class);
+    return transactions instanceof RangeTransactions
+        ? new LinkedHashSet<>(List.of(Operation.Transaction.class, RangeTransaction.class))
+        : Set.of(Operation.Transaction.class);
   }
 
   @Override
@@ -170,8 +193,9 @@ public record TransactionWorkload(
   @Override
   public Checker checker() {
     return new TransactionChecker(
-        dev.faultline.checkers.transactions.Workload.named(model()).orElseThrow(),
-        TransactionOptions.of(promise));
+            dev.faultline.checkers.transactions.Workload.named(model()).orElseThrow(),
+            TransactionOptions.of(promise))
+        .withInitialState(InitialState.EMPTY);
   }
 
   @Override

@@ -14,6 +14,7 @@ import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Operation.Transaction;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.client.StoredOperation;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +45,23 @@ class EtcdClientTest {
     store.set("k8", "0");
     assertThat(invoke(READ))
         .isEqualTo(ok(Json.of(17), Map.of("revision", 4L, "modRevision", 3L, "version", 2L)));
+  }
+
+  @Test
+  void anInsertIntoAScannedRangeFailsTheTransaction() {
+    store.interference =
+        () -> {
+          if (store.asked.size() == 2) {
+            store.set("b", "1");
+          }
+        };
+    Operation scanThenWrite =
+        new RangeTransaction(
+            List.of(
+                new RangeTransaction.Scan(List.of("a", "b"), "c"),
+                new RangeTransaction.Item(new MicroOperation.Write("x", 1))),
+            false);
+    assertThat(failed(scanThenWrite).code()).isEqualTo(OperationError.COMPARE_FAILED);
   }
 
   @Test

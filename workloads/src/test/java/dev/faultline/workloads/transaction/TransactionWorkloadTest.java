@@ -6,11 +6,13 @@ import dev.faultline.workloads.Option;
 import dev.faultline.workloads.WorkloadFactory;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.generator.Context;
 import dev.faultline.workloads.generator.Generator;
 import dev.faultline.workloads.generator.Step;
 import dev.faultline.workloads.transaction.TransactionWorkload.Kind;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -60,6 +62,36 @@ class TransactionWorkloadTest {
     List<MicroOperation> last =
         drawn.subList(900, 1000).stream().flatMap(each -> each.operations().stream()).toList();
     assertThat(last).anyMatch(one -> one.isRead() && Integer.parseInt(one.key().substring(1)) < 80);
+  }
+
+  @Test
+  void aRowIsNotDeletedTwiceOrWhileItIsBeingWritten() {
+    Generator generator =
+        new RangeTransactions(
+            TransactionWorkload.Transactions.of(Kind.WR, 2, 200, 4, false),
+            EnumSet.of(RangeTransactions.Extra.DELETE, RangeTransactions.Extra.SCAN),
+            List.of());
+    Context context = Contexts.idle(4, new SplittableRandom(5));
+    List<String> deleted = new ArrayList<>();
+    Set<String> written = new HashSet<>();
+    Set<String> scanned = new HashSet<>();
+    for (int i = 0; i < 500; i++) { // No transaction completes.
+      Step.Emit emit = (Step.Emit) generator.next(context);
+      generator = emit.rest();
+      for (RangeTransaction.Step step :
+          ((RangeTransaction) emit.invocation().operation()).steps()) {
+        if (step instanceof RangeTransaction.Scan scan) {
+          assertThat(scan.keys()).isSorted().allMatch(key -> key.compareTo(scan.to()) < 0);
+          scanned.addAll(scan.keys());
+        } else if (step instanceof RangeTransaction.Delete(String key)) {
+          deleted.add(key);
+        } else if (step instanceof RangeTransaction.Item(MicroOperation.Write write)) {
+          written.add(write.key());
+        }
+      }
+    }
+    assertThat(deleted).isNotEmpty().doesNotHaveDuplicates().doesNotContainAnyElementsOf(written);
+    assertThat(scanned).containsAnyElementsOf(deleted).containsAnyElementsOf(written);
   }
 
   @Test

@@ -91,7 +91,8 @@ public abstract class Texts<X extends Exception> {
     };
   }
 
-  private Json answer(MicroOperation step) throws X {
+  /** Executes one step of a transaction, and returns its form in the completion event. */
+  protected final Json answer(MicroOperation step) throws X {
     return switch (step) {
       case MicroOperation.Read(String key) -> MicroOperation.read(key, number(read(key)));
       case MicroOperation.ReadList(String key) -> {

@@ -14,6 +14,7 @@ import dev.faultline.harness.system.blocking.Texts;
 import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.rules.NamedOperation;
 import java.net.InetSocketAddress;
@@ -55,8 +56,8 @@ import org.jspecify.annotations.Nullable;
  * @param isolation the isolation level, as a constant of {@link Connection}; null for the
  *     database's default
  * @param prepare the statements that create the tables; they may run more than once
- * @param statements the statements for {@code read}, {@code write}, {@code cas} and {@code append},
- *     by name
+ * @param statements the statements for {@code read}, {@code write}, {@code cas}, {@code append},
+ *     {@code delete} and {@code scan}, by name
  * @param own the statements of the system's custom operations and rules
  * @param rolledBack the SQLSTATE prefixes that mean a COMMIT had no effect
  * @param leads a query for whether a node accepts writes; null if there is none
@@ -76,7 +77,8 @@ public record SqlDriver(
     @Nullable SqlReplica replica)
     implements SystemDriver {
 
-  private static final List<String> FUNCTIONS = List.of("read", "write", "cas", "append");
+  private static final List<String> FUNCTIONS =
+      List.of("read", "write", "cas", "append", "delete", "scan");
 
   /**
    * The system file's names for the isolation levels of {@link Connection}. The constant for index
@@ -96,6 +98,7 @@ public record SqlDriver(
 
   private static final List<String> PARAMETERS = List.of("key", "value", "expected");
 
+  private static final List<String> BOUNDS = List.of("from", "to");
   private static final Pattern VARIABLE = Pattern.compile("(?<![:\\w]):([A-Za-z_]\\w*)");
 
   private static final Pattern CHANGES_ROWS =
@@ -186,12 +189,17 @@ public record SqlDriver(
         keys.required("url", "add the JDBC URL, for example  jdbc:postgresql://{client}/postgres");
     Map<String, Statement> statements = new LinkedHashMap<>();
     for (String f : FUNCTIONS) {
-      keys.text(f).ifPresent(text -> statements.put(f, Statement.of(text, PARAMETERS)));
+      keys.text(f)
+          .ifPresent(text ->
+              statements.put(f, Statement.of(text, f.equals("scan") ? BOUNDS : PARAMETERS)));
     }
     Map<String, List<Statement>> own = statementsOf(rules.commands());
     if (rules.isNone() && !(statements.containsKey("read") && statements.containsKey("write"))) {
       throw keys.wrong(
           "'read' and 'write' are required, for example  read: select v from kv where k = :key");
+    }
+    if (statements.containsKey("delete") != statements.containsKey("scan")) {
+      throw keys.wrong("'delete' and 'scan' must be given together");
     }
     List<String> rolledBack = keys.list("rolled-back").stream().map(YamlNode.Text::value).toList();
     return new SqlDriver(
@@ -329,6 +337,9 @@ public record SqlDriver(
     }
     if (statements.containsKey("read") && statements.containsKey("write")) {
       known.addAll(Texts.OPERATIONS);
+      if (statements.containsKey("delete") && statements.containsKey("scan")) {
+        known.add(RangeTransaction.class);
+      }
     }
     if (replica != null) {
       known.add(ReadReplica.class);
@@ -440,7 +451,9 @@ public record SqlDriver(
       Outcome outcome =
           operation instanceof NamedOperation named
               ? perform(database, named, isAtomic)
-              : new Rows(database).perform(operation);
+              : operation instanceof RangeTransaction ranges
+                  ? new Rows(database).transact(ranges)
+                  : new Rows(database).perform(operation);
       if (outcome instanceof Outcome.Ok) {
         gate.pass();
         database.commit();
@@ -554,6 +567,45 @@ public record SqlDriver(
 
     Rows(Connection database) {
       this.database = database;
+    }
+
+    Outcome transact(RangeTransaction transaction) throws SQLException {
+      List<Json> results = new ArrayList<>();
+      for (RangeTransaction.Step step : transaction.steps()) {
+        results.add(
+            switch (step) {
+              case RangeTransaction.Item item -> answer(item.operation());
+              case RangeTransaction.Delete delete -> delete(delete);
+              case RangeTransaction.Scan scan -> scan(scan);
+            });
+      }
+      return new Outcome.Ok(new Json.Array(results), null);
+    }
+
+    /**
+     * Deletes a row. A DELETE that finds none takes no lock and conflicts with no insert, so it
+     * would not be the write that the history records. A missing row is therefore inserted first.
+     */
+    private Json delete(RangeTransaction.Delete delete) throws SQLException {
+      try (PreparedStatement statement = statement("delete").on(database, delete.key(), "", "")) {
+        if (statement.execute() || statement.getUpdateCount() <= 0) {
+          write(delete.key(), "0");
+          statement.execute();
+        }
+      }
+      return delete.json();
+    }
+
+    private Json scan(RangeTransaction.Scan scan) throws SQLException {
+      List<Json> found = new ArrayList<>();
+      try (PreparedStatement statement =
+              statement("scan").with(database, Map.of("from", scan.from(), "to", scan.to()));
+          ResultSet rows = statement.executeQuery()) {
+        while (rows.next()) {
+          found.add(Json.array(Json.of(rows.getString(1)), number(rows.getString(2))));
+        }
+      }
+      return scan.returning(new Json.Array(found));
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.faultline.workloads.client.ClientFactory;
 import dev.faultline.workloads.client.MicroOperation;
 import dev.faultline.workloads.client.Operation;
 import dev.faultline.workloads.client.Outcome;
+import dev.faultline.workloads.client.RangeTransaction;
 import dev.faultline.workloads.client.ReadReplica;
 import dev.faultline.workloads.client.StoredOperation;
 import java.lang.reflect.Proxy;
@@ -59,6 +60,8 @@ class SqlDriverTest {
         prepare: create table if not exists kv (k varchar primary key, v varchar)
         read: select v from kv where k = :key
         write: merge into kv values (:key, :value)
+        delete: delete from kv where k = :key
+        scan: select k, v from kv where k >= :from and k < :to
         cas: update kv set v = :value where k = :key and v = :expected
       """
           .formatted(URL);
@@ -159,6 +162,17 @@ class SqlDriverTest {
                       MicroOperation.read("list", Json.array(Json.of(1), Json.of(2))),
                       MicroOperation.read("none", Json.array())))
                   .toString());
+      RangeTransaction.Scan scan = new RangeTransaction.Scan(List.of("j", "k"), "list");
+      RangeTransaction.Step missing = new RangeTransaction.Delete("j");
+      RangeTransaction.Step present = new RangeTransaction.Delete("k");
+      assertThat(invoke(client, new RangeTransaction(List.of(missing, scan, present, scan), false)))
+          .isEqualTo(
+              ok(
+                  Json.array(
+                      missing.json(),
+                      scan.returning(Json.array(Json.array(Json.of("k"), Json.of(9)))),
+                      present.json(),
+                      scan.returning(Json.array()))));
     }
   }
 

@@ -20,6 +20,8 @@ jdbc:
   write: insert into kv values (:key, :value) on conflict (k) do update set v = excluded.v
   cas: update kv set v = :value where k = :key and v = :expected
   append: insert into kv values (:key, :value) on conflict (k) do update set v = kv.v || ' ' || excluded.v
+  delete: delete from kv where k = :key
+  scan: select k, v from kv where k >= :from and k < :to
 
 # 3. The cluster, and the guarantee to check.
 peers: direct            # Nodes connect to each other directly, so local processes can be killed and paused only.

@@ -1,0 +1,120 @@
+package dev.faultline.workloads.transaction;
+
+import dev.faultline.workloads.client.MicroOperation;
+import dev.faultline.workloads.client.Operation;
+import dev.faultline.workloads.client.RangeTransaction;
+import dev.faultline.workloads.generator.Context;
+import dev.faultline.workloads.generator.Generator;
+import dev.faultline.workloads.generator.OperationEvent;
+import dev.faultline.workloads.generator.Supply;
+import dev.faultline.workloads.transaction.TransactionWorkload.Transactions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import java.util.stream.LongStream;
+
+/**
+ * Generates transactions with deletes and scans, by spreading each key of {@code registers} over a
+ * range of rows.
+ *
+ * <p>A phantom needs an insert into a range that another transaction scans. The rows in use
+ * therefore move on with every other write, and a scan also covers the rows that are inserted next.
+ * Deletes follow behind: a row is deleted at most once, after all its writes have completed.
+ *
+ * @param writing the row of each write that has not completed
+ */
+record RangeTransactions(Transactions registers, Set<Extra> extras, List<String> writing)
+    implements Supply {
+  /** The steps that can be added to reads and writes. */
+  enum Extra {
+    DELETE,
+    SCAN,
+    /** Deletes rows that are still being written, so that their keys are used again. */
+    REINSERT
+  }
+
+  private static final int WRITES_PER_ROW = 2;
+  private static final int ROWS_IN_USE = 4;
+  private static final int ROWS_BEHIND = 3;
+  private static final int ROWS_SCANNED = ROWS_BEHIND + ROWS_IN_USE + 1;
+  private static final int DELETE_ONE_IN = 4;
+  private static final int PLAIN_READ_ONE_IN = 3;
+
+  @Override
+  public Draw draw(Context context, int thread) {
+    Draw plain = registers.draw(context, thread);
+    List<RangeTransaction.Step> steps = new ArrayList<>();
+    List<String> pending = new ArrayList<>(writing);
+    for (MicroOperation each : ((Operation.Transaction) plain.operation()).operations()) {
+      steps.add(
+          each instanceof MicroOperation.Write write
+              ? change(write, pending, context.random())
+              : read(each.key(), context.random()));
+      writtenRow(steps.getLast()).ifPresent(pending::add);
+    }
+    return new Draw(
+        new RangeTransaction(steps, registers.serializableReads()),
+        new RangeTransactions((Transactions) plain.rest(), extras, List.copyOf(pending)));
+  }
+
+  @Override
+  public Generator after(OperationEvent.Completed completed) {
+    if (!(completed.operation() instanceof RangeTransaction transaction)) {
+      return this;
+    }
+    List<String> pending = new ArrayList<>(writing);
+    transaction.steps().forEach(step -> writtenRow(step).ifPresent(pending::remove));
+    return new RangeTransactions(registers, extras, List.copyOf(pending));
+  }
+
+  private static Optional<String> writtenRow(RangeTransaction.Step step) {
+    return step instanceof RangeTransaction.Item(MicroOperation.Write write)
+        ? Optional.of(write.key())
+        : Optional.empty();
+  }
+
+  private RangeTransaction.Step change(
+      MicroOperation.Write write, List<String> pending, RandomGenerator random) {
+    long firstInUse = write.value() / WRITES_PER_ROW + ROWS_BEHIND;
+    String retired = row(write.key(), firstInUse - 1);
+    if (extras.contains(Extra.DELETE)
+        && write.value() % WRITES_PER_ROW == 0
+        && !pending.contains(retired)
+        && random.nextBoolean()) {
+      return new RangeTransaction.Delete(retired);
+    }
+    String row = row(write.key(), firstInUse + random.nextInt(ROWS_IN_USE));
+    return extras.contains(Extra.REINSERT) && random.nextInt(DELETE_ONE_IN) == 0
+        ? new RangeTransaction.Delete(row)
+        : new RangeTransaction.Item(new MicroOperation.Write(row, write.value()));
+  }
+
+  private RangeTransaction.Step read(String key, RandomGenerator random) {
+    long first =
+        registers.window().stream()
+                .filter(each -> each.name().equals(key))
+                .mapToLong(Transactions.Key::writes)
+                .findFirst()
+                .orElseGet(() -> random.nextInt(registers.writesPerKey()))
+            / WRITES_PER_ROW;
+    if (extras.contains(Extra.SCAN) && random.nextInt(PLAIN_READ_ONE_IN) > 0) {
+      return new RangeTransaction.Scan(
+          LongStream.range(first, first + ROWS_SCANNED)
+              .mapToObj(number -> row(key, number))
+              .toList(),
+          row(key, first + ROWS_SCANNED));
+    }
+    return new RangeTransaction.Item(
+        new MicroOperation.Read(row(key, first + random.nextInt(ROWS_BEHIND + ROWS_IN_USE))));
+  }
+
+  /** Names a row. Numbers of one width, without punctuation, sort alike in every collation. */
+  private String row(String key, long number) {
+    int digits =
+        Integer.toString(registers.writesPerKey() / WRITES_PER_ROW + ROWS_SCANNED).length();
+    return String.format(Locale.ROOT, "%sr%0" + digits + "d", key, number);
+  }
+}
