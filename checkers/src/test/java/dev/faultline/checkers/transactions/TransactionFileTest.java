@@ -213,8 +213,12 @@ class TransactionFileTest {
         {"process":1,"type":"ok","f":"txn","value":[["r","x",[1]]]}
         """;
     assertThat(sameBothWays(lost).verdict().word()).isEqualTo("UNKNOWN");
-    String garbage = lost.replace("[\"append\",\"x\"]", "[\"append\",\"x\",2]");
-    CheckResult result = sameBothWays(garbage);
+    String garbage = lost.replace("[\"append\",\"x\"]", "[\"append\",\"y\",1]");
+    CheckResult result =
+        new TransactionChecker(Workload.APPEND, TransactionOptions.standard())
+            .withInitialState(InitialState.EMPTY)
+            .check(
+                Files.writeString(directory.resolve("garbage.ndjson"), garbage), Budget.standard());
     assertThat(result.verdict().word()).isEqualTo("INVALID");
     Sentences.check(Anomaly.GARBAGE_READ, result);
   }
