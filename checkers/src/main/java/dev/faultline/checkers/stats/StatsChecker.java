@@ -171,7 +171,7 @@ public final class StatsChecker implements Checker {
       int end = first.map(FaultWindow::startEvent).orElse(history.size());
       boolean served = anyOk(0, end);
       OutcomeCounts writes = OutcomeCounts.ofWrites(history, 0, end);
-      if (served && (writes.ok() > 0 || writes.total() == 0)) {
+      if (served && (writes.ok() > 0 || (writes.total() == 0 && !wroteOnlyAfterTheFaults()))) {
         return;
       }
       reasons.add(
@@ -185,6 +185,17 @@ public final class StatsChecker implements Checker {
                                   fault.id(), fault.fault(), Times.moment(fault.startNanos())))
                       .orElse(""),
                   mostMet(end, served)));
+    }
+
+    /** Returns whether the faults were all over before there was a write that they could lose. */
+    private boolean wroteOnlyAfterTheFaults() {
+      int end =
+          faults.windows().stream()
+              .mapToInt(fault -> fault.isStopped() ? fault.stopEvent() : history.size())
+              .max()
+              .orElse(history.size());
+      return OutcomeCounts.ofWrites(history, 0, end).ok() == 0
+          && OutcomeCounts.ofWrites(history, end, history.size()).total() > 0;
     }
 
     private String tooLow(RequestRate rate) {

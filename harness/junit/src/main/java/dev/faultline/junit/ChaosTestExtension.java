@@ -8,6 +8,7 @@ import dev.faultline.harness.docker.Engine;
 import dev.faultline.harness.run.RunSetup;
 import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.Scenario;
+import dev.faultline.harness.scenario.SystemChoice;
 import dev.faultline.harness.system.SystemUnderTest;
 import java.util.Arrays;
 import java.util.List;
@@ -79,8 +80,9 @@ final class ChaosTestExtension
    */
   private static String missingProgram(SystemUnderTest system, Scenario scenario) {
     ClusterSettings cluster = scenario.cluster();
-    if (cluster.options().program().isPresent()) {
-      return ""; // A missing build must fail the test that names it.
+    if (cluster.options().program().isPresent()
+        || scenario.system() instanceof SystemChoice.Composed) {
+      return ""; // A missing build or a wrong kind of cluster must fail the test.
     }
     try {
       system.process(FirstStart.nowhere(system, cluster.nodeNames()), cluster.options());

@@ -85,7 +85,7 @@ final class LocalEnvironment implements RunEnvironment {
     this.ledger = RunFiles.openLedger(directory);
     this.chaos = new ChaosSource(request.scenario(), directory, ledger);
     // Concurrent runs with the same seed need different ports.
-    this.random = request.scenario().seed().fork("ports" + ProcessHandle.current().pid()).random();
+    this.random = request.scenario().seed().fork("ports" + ledger.id()).random();
     this.loop =
         RealScheduler.start(
             "faultline-loop", defect -> interruptions.lose("a defect in the harness: " + defect));

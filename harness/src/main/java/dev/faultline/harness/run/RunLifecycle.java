@@ -100,8 +100,8 @@ final class RunLifecycle {
 
   private final Map<EventType, Long> completions = new EnumMap<>(EventType.class);
 
-  /** How the writes have ended so far. */
-  private final Set<EventType> writeOutcomes = EnumSet.noneOf(EventType.class);
+  /** The types of the events that writes have had so far. */
+  private final Set<EventType> writeEvents = EnumSet.noneOf(EventType.class);
 
   private boolean recovered;
   private boolean stopped;
@@ -129,8 +129,8 @@ final class RunLifecycle {
         event -> {
           if (!event.isNemesis()) {
             completions.merge(event.type(), 1L, Long::sum);
-            if (event.type() != EventType.INVOKE && OutcomeCounts.isWrite(event.f())) {
-              writeOutcomes.add(event.type());
+            if (OutcomeCounts.isWrite(event.f())) {
+              writeEvents.add(event.type());
             }
           }
           // A node that refuses its rollback very late may still be restarting.
@@ -381,17 +381,26 @@ final class RunLifecycle {
       return;
     }
     Duration duration = request.scenario().load().duration();
-    nemesis.postponeWhile(
-        () ->
-            completions.containsKey(EventType.OK)
-                && !writeOutcomes.isEmpty()
-                && !writeOutcomes.contains(EventType.OK),
-        Comparators.min(FIRST_SUCCESS_WITHIN, duration));
+    nemesis.postponeWhile(this::servesOnlyReads, Comparators.min(FIRST_SUCCESS_WITHIN, duration));
     var unused = nemesis.begin();
     if (request.plan().waitsForWrites()) {
       filler.start();
     }
     nemesis.schedule(duration, () -> over.complete(null));
+  }
+
+  /**
+   * In a simulation, a write that is still pending does not count: stored seeds and minimized plans
+   * may need a fault during the very first write.
+   */
+  private boolean servesOnlyReads() {
+    boolean hasTriedToWrite =
+        request.simulator().isEmpty()
+            ? !writeEvents.isEmpty()
+            : writeEvents.contains(EventType.FAIL) || writeEvents.contains(EventType.INFO);
+    return hasTriedToWrite
+        && !writeEvents.contains(EventType.OK)
+        && completions.containsKey(EventType.OK);
   }
 
   /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */

@@ -38,6 +38,7 @@ public final class CampaignText {
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   private static final int MAX_CONFIGURATIONS = 3;
+  private static final double MIN_SLOWNESS = 1.25;
 
   private CampaignText() {}
 
@@ -163,7 +164,24 @@ public final class CampaignText {
   static String whyNot(Campaign campaign) {
     return campaign.ended() == null
         ? "the campaign is still running, was interrupted, or is missing a shard"
-        : "the time limit was reached";
+        : "the time limit was reached" + slowness(campaign);
+  }
+
+  /** Names slow runs as the cause if some configurations never ran. */
+  private static String slowness(Campaign campaign) {
+    long actual = campaign.outcomes().stream().mapToLong(RunOutcome::durationNanos).sum();
+    long expected =
+        campaign.cells().stream()
+            .filter(cell -> cell.outcome() != null)
+            .mapToLong(Cell::expectedNanos)
+            .sum();
+    double factor = (double) actual / Math.max(1, expected);
+    return campaign.untested().isEmpty() || factor < MIN_SLOWNESS
+        ? ""
+        : String.format(
+            Locale.ROOT,
+            "; runs took %.1f times their estimate, so the machine is busy or the system is slow",
+            factor);
   }
 
   /**

@@ -66,10 +66,14 @@ public final class RunLedger implements AutoCloseable {
     Files.createDirectories(directory);
     ProcessHandle self = ProcessHandle.current();
     String id = self.pid() + "-" + name;
+    // Concurrent runs with different output directories can have the same name.
+    for (int copy = 2; !OPEN.add(directory.resolve(id + SUFFIX).toAbsolutePath()); copy++) {
+      id = self.pid() + "-" + copy + "-" + name;
+    }
     Path file = directory.resolve(id + SUFFIX);
     String start = ProcessTable.start(self.pid()).orElse("0");
     Files.write(file, new byte[0]);
-    OPEN.add(file.toAbsolutePath());
+
     RunLedger ledger = new RunLedger(file, id, new FileOutputStream(file.toFile(), true));
     try {
       var unused = ledger.out.getChannel().tryLock();

@@ -180,4 +180,12 @@ class OrphanSweeperTest {
   private Path ledger(String... lines) throws IOException {
     return Files.writeString(directory.resolve("1-dead.ledger"), String.join("\n", lines) + "\n");
   }
+
+  @Test
+  void concurrentRunsWithOneNameGetSeparateLedgers() throws Exception {
+    try (RunLedger first = RunLedger.open(directory, "same");
+        RunLedger second = RunLedger.open(directory, "same")) {
+      assertThat(second.id()).isNotEqualTo(first.id());
+    }
+  }
 }

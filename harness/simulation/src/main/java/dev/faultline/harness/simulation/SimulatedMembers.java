@@ -45,6 +45,7 @@ final class SimulatedMembers implements MemberChanges.Hosts {
         learners -> system.simulatedOperator(cluster.connections(), learners, AGREEMENT_TIMEOUT);
     boolean hasOperators =
         world.rate(SimulatorFault.CONCURRENT_RECONFIGURATION) > 0
+            && cluster.nodes().size() > 1 // The only member cannot be removed.
             && amongOthers.apply(true).isPresent();
     this.reconfiguration =
         hasOperators
