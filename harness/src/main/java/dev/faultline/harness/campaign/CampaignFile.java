@@ -129,7 +129,7 @@ public record CampaignFile(
             .forEach(names::add);
       }
     }
-    throw named.matches(".*/.*|.*\\.ya?ml")
+    throw named.matches(".*/.*|.*\\.(?i:ya?ml)")
         ? new UserError("campaign", TextFile.missing(file))
         : new UserError(
             named, "no such file or built-in campaign" + NearestName.choice(named, names));
@@ -218,7 +218,7 @@ public record CampaignFile(
     }
 
     private String stem() {
-      return file.getFileName().toString().replaceAll("\\.ya?ml$", "");
+      return file.getFileName().toString().replaceAll("\\.(?i:ya?ml)$", "");
     }
 
     private Part part(
@@ -271,7 +271,7 @@ public record CampaignFile(
 
     /** Converts a value to a label. A path is reduced to its file name. */
     private static String word(String text) {
-      return text.replaceAll("^.*/|\\.ya?ml$", "")
+      return text.replaceAll("^.*/|\\.(?i:ya?ml)$", "")
           .replaceAll("[^\\p{L}\\p{M}\\p{N}_+-]+", "-")
           .replaceAll("^[+-]+|[+-]+$", "");
     }

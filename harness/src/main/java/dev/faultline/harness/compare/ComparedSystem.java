@@ -35,7 +35,7 @@ public record ComparedSystem(
   private static final Pattern WRITTEN =
       Pattern.compile(
           "(?:(?<name>[A-Za-z0-9][A-Za-z0-9._+-]*)=)?"
-              + "(?<system>.+?\\.ya?ml|[^:@=\\s]+(?::\\d[^@\\s]*)?)"
+              + "(?<system>.+?\\.(?i:ya?ml)|[^:@=\\s]+(?::\\d[^@\\s]*)?)"
               + "(?::(?<deviation>[^@\\s]+))?"
               + "(?:@(?<program>.+?))?"
               + "(?:\\s+(?<arguments>-.*))?");

@@ -74,7 +74,7 @@ public sealed interface SystemChoice {
 
     /** Returns the file name without its extension. */
     default String baseName() {
-      return String.valueOf(path().getFileName()).replaceFirst("\\.ya?ml$", "");
+      return String.valueOf(path().getFileName()).replaceFirst("\\.(?i:ya?ml)$", "");
     }
   }
 

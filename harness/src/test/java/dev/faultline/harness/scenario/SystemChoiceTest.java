@@ -26,6 +26,13 @@ class SystemChoiceTest {
   }
 
   @Test
+  void theExtensionOfAFileMayBeInUpperCase() {
+    Path file = directory.resolve("shop.YAML");
+    assertThat(scenario(file.toString()).system()).isEqualTo(new SystemChoice.Described(file));
+    assertThat(new SystemChoice.Described(file).baseName()).isEqualTo("shop");
+  }
+
+  @Test
   void aMissingFileResolvesSoThatItsStoredRunsCanBeAnalyzed() {
     Path missing = directory.resolve("gone.yml");
     assertThat(scenario(missing.toString()).system())

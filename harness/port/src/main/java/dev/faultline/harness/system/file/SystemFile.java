@@ -92,7 +92,7 @@ public final class SystemFile {
 
   /** Returns whether the user-supplied {@code system} is a file path rather than a system name. */
   public static boolean isNamedBy(String system) {
-    return system.endsWith(".yaml") || system.endsWith(".yml");
+    return system.matches("(?is).*\\.ya?ml");
   }
 
   /**
