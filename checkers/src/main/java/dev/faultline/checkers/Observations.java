@@ -1,6 +1,5 @@
 package dev.faultline.checkers;
 
-import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.EventWords;
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  *       that has neither a result nor an error does not count, because the history may just stop.
  *   <li>The final reads of some key were attempted, and none succeeded.
  *   <li>A queue was last found empty, although acknowledged values had not been delivered.
+ *   <li>A bank has an account whose origin no client observed.
  * </ol>
  *
  * <p>In a Faultline run, the final reads are those of the phase {@code final}. In other histories
@@ -44,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Events are processed in one pass and are not retained. This class is not thread-safe.
  */
 public final class Observations implements HistoryReader.EventVisitor {
+
+  /** The phase of a run in which the final reads are made. */
+  public static final String FINAL_PHASE = "final";
 
   /** An idle period of this length before the last reads marks them as final. */
   private static final long PAUSE_NANOS = 2_000_000_000L;
@@ -142,6 +145,7 @@ public final class Observations implements HistoryReader.EventVisitor {
   }
 
   private final Map<String, Role> roles = new HashMap<>();
+  private final UnexpectedAccounts accounts = new UnexpectedAccounts();
   private final Attempts reads = new Attempts();
   private final Attempts watches = new Attempts();
   private final Map<String, Queue> queues = new LinkedHashMap<>();
@@ -209,7 +213,7 @@ public final class Observations implements HistoryReader.EventVisitor {
       Json value,
       @Nullable OperationError error) {
     if (process == Event.NEMESIS) {
-      if (Members.text(value, "phase").equals(Phase.FINAL)) {
+      if (Members.text(value, "phase").equals(FINAL_PHASE)) {
         inFinalPhase = true;
         forgetFinalReads();
       }
@@ -218,6 +222,7 @@ public final class Observations implements HistoryReader.EventVisitor {
     }
     Role role = roles.computeIfAbsent(f, Role::of);
     String name = key == null ? "" : key;
+    accounts.see(type, f, name, value);
     if (type == EventType.INVOKE) {
       invoked(process, role, name, value, nanos - lastNanos >= PAUSE_NANOS);
       pending++;
@@ -301,9 +306,15 @@ public final class Observations implements HistoryReader.EventVisitor {
   }
 
   private static boolean isReadStep(List<Json> step) {
-    return !step.isEmpty()
-        && step.getFirst() instanceof Json.Text(String word)
-        && READ_WORDS.contains(EventWords.microOperation(word));
+    return !step.isEmpty() && step.getFirst() instanceof Json.Text(String word) && isReadWord(word);
+  }
+
+  private static boolean isReadWord(String word) {
+    return switch (word) {
+      case "r", "range" -> true;
+      case "w", "append" -> false;
+      default -> READ_WORDS.contains(EventWords.microOperation(word));
+    };
   }
 
   /** Returns the keys in the steps of a transaction, or else the operation's own key. */
@@ -377,7 +388,7 @@ public final class Observations implements HistoryReader.EventVisitor {
           "no watch succeeded, but only watches can reveal lost or wrong events (%s)"
               .formatted(watches.describe()));
     }
-    return failedFinalReads().or(this::undeliveredValues);
+    return failedFinalReads().or(this::undeliveredValues).or(accounts::problem);
   }
 
   private Optional<String> failedFinalReads() {

@@ -10,6 +10,7 @@ import dev.faultline.checkers.json.Members;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Candidate;
+import dev.faultline.checkers.recognition.Recogniser;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.transactions.TransactionChecker;
 import dev.faultline.checkers.transactions.TransactionOptions;
@@ -38,6 +39,9 @@ public final class CombinedVerdict {
   private static final String UNRECOGNISED = "automatic";
   private static final Json.Obj NOTHING = new Json.Obj(Map.of());
 
+  /** The stored kinds of findings about a value that no client had written yet. */
+  private static final List<String> UNWRITTEN_VALUES = List.of("garbage-read", "future-read");
+
   private CombinedVerdict() {}
 
   /**
@@ -64,11 +68,7 @@ public final class CombinedVerdict {
     long startNanos = System.nanoTime();
     List<CheckResult> refuted = new ArrayList<>();
     for (Candidate candidate : recognition.candidates()) {
-      Duration left = budget.time().minusNanos(System.nanoTime() - startNanos);
-      CheckResult result =
-          judge.judge(
-              candidate,
-              new Budget(left.isPositive() ? left : Duration.ofNanos(1), budget.memoryBytes()));
+      CheckResult result = judge.judge(candidate, remaining(budget, startNanos));
       if (!(result.verdict() instanceof Verdict.Invalid)) {
         return refuted.isEmpty()
             ? result
@@ -77,12 +77,42 @@ public final class CombinedVerdict {
       refuted.add(result);
     }
     if (recognition.isComplete()) {
-      return refuted.getLast();
+      return unlessPreloaded(recognition, refuted, remaining(budget, startNanos), judge);
     }
     String reason =
         "INVALID as %s, but the history does not show whether that is the intended model. %s"
             .formatted(recognition.candidates().getFirst().name(), refuted.getFirst().summary());
     return undecided(recognition, refuted.getFirst(), reason);
+  }
+
+  private static Budget remaining(Budget budget, long startNanos) {
+    Duration left = budget.time().minusNanos(System.nanoTime() - startNanos);
+    return new Budget(left.isPositive() ? left : Duration.ofNanos(1), budget.memoryBytes());
+  }
+
+  /**
+   * Returns the last of the INVALID results, unless it depends on the inferred initial value of
+   * registers: a value that no client had written may have been there from the start.
+   */
+  private static <E extends Exception> CheckResult unlessPreloaded(
+      Recognition recognition, List<CheckResult> refuted, Budget budget, Judge<E> judge) throws E {
+    CheckResult last = refuted.getLast();
+    if (!recognition.names().getLast().startsWith("cas-register")
+        || recognition.candidates().contains(Recogniser.PRELOADED_REGISTER)
+        || !last.violations().stream().allMatch(each -> UNWRITTEN_VALUES.contains(each.kind()))) {
+      return last;
+    }
+    CheckResult preloaded = judge.judge(Recogniser.PRELOADED_REGISTER, budget);
+    if (preloaded.verdict() instanceof Verdict.Invalid) {
+      return preloaded;
+    }
+    List<Candidate> all = new ArrayList<>(recognition.candidates());
+    all.add(Recogniser.PRELOADED_REGISTER);
+    return undecided(
+        new Recognition(all, recognition.functions(), true),
+        refuted.getFirst(),
+        Recogniser.PRELOADED_REGISTER,
+        preloaded);
   }
 
   /** Returns the checker for {@code candidate}. */

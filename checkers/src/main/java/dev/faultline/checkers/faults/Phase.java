@@ -1,5 +1,6 @@
 package dev.faultline.checkers.faults;
 
+import dev.faultline.checkers.Observations;
 import dev.faultline.checkers.json.Json;
 
 /**
@@ -53,7 +54,7 @@ public record Phase(String name, long timeNanos, int event, Json.Obj value) {
   public static final String NOT_SERVING = "notServing";
 
   /** The final reads are performed. */
-  public static final String FINAL = "final";
+  public static final String FINAL = Observations.FINAL_PHASE;
 
   /** The run is over. */
   public static final String END = "end";

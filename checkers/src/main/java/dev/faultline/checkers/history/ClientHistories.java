@@ -63,9 +63,11 @@ public final class ClientHistories extends GeneratedTextStream {
   private final ProcessNames numbers = new ProcessNames();
   private final boolean isRenumbered;
   private int index;
+  private @Nullable Doubt doubt;
 
-  private ClientHistories(List<Client> all) {
+  private ClientHistories(List<Client> all, @Nullable Doubt doubt) {
     super(InputStream.nullInputStream());
+    this.doubt = doubt;
     Map<Integer, Client> owners = new HashMap<>();
     boolean shared = false;
     for (Client client : all) {
@@ -82,12 +84,21 @@ public final class ClientHistories extends GeneratedTextStream {
     all.stream().filter(client -> !client.isOver()).forEach(clients::add);
   }
 
-  static InputStream of(List<Path> files) throws IOException {
+  static InputStream of(
+      List<Path> files,
+      Optional<EventOrder> order,
+      Map<String, Member> memberMapping,
+      Doubts doubts)
+      throws IOException {
     Map<Path, History> histories = new LinkedHashMap<>();
     for (Path file : files) {
-      histories.put(file, HistoryImport.read(file, Optional.empty()));
+      histories.put(file, HistoryImport.read(file, Optional.empty(), order, memberMapping));
     }
-    return new ClientHistories(clientsOf(histories));
+    List<Client> clients = clientsOf(histories);
+    if (histories.values().stream().anyMatch(History::isCutOff)) {
+      doubts.add(Doubts.TRUNCATED);
+    }
+    return new ClientHistories(clients, doubtOf(clients, doubts));
   }
 
   /**
@@ -98,7 +109,7 @@ public final class ClientHistories extends GeneratedTextStream {
   public static History merge(Map<Path, History> histories) throws HistoryFormatException {
     List<PlacedEvent> events = new ArrayList<>();
     Map<Integer, String> names = new HashMap<>();
-    Doubt doubt = null;
+
     List<Client> clients = clientsOf(histories);
     for (Client client : clients) {
       History history = client.history;
@@ -112,11 +123,21 @@ public final class ClientHistories extends GeneratedTextStream {
         }
         events.add(new PlacedEvent(event, i + 1, 1));
       }
-      doubt =
-          history
-              .doubt()
-              .or(() -> history.otherOrder().map(other -> new Doubt(other.where(), false)))
-              .orElse(doubt);
+    }
+    return new EventOrderResolver(
+            histories.keySet().iterator().next(),
+            events,
+            false,
+            names,
+            doubtOf(clients, new Doubts()))
+        .history(Optional.of(EventOrder.TIME));
+  }
+
+  /** Adds the ambiguities of the clients' files and of merging them, and returns the strongest. */
+  private static @Nullable Doubt doubtOf(List<Client> clients, Doubts doubts) {
+    for (Client client : clients) {
+      client.history.doubt().ifPresent(doubts::add);
+      client.history.otherOrder().ifPresent(other -> doubts.add(new Doubt(other.where(), false)));
     }
     LongSummaryStatistics starts =
         clients.stream()
@@ -124,10 +145,9 @@ public final class ClientHistories extends GeneratedTextStream {
             .mapToLong(Client::time)
             .summaryStatistics();
     if (starts.getMax() / MIN_UNIT_RATIO > Math.max(starts.getMin(), MIN_UNIX_SECONDS)) {
-      doubt = new Doubt("the files seem to use different clocks or units of time", true);
+      doubts.add(new Doubt("the files seem to use different clocks or units of time", true));
     }
-    return new EventOrderResolver(histories.keySet().iterator().next(), events, false, names, doubt)
-        .history(Optional.of(EventOrder.TIME));
+    return doubts.strongest().orElse(null);
   }
 
   private static List<Client> clientsOf(Map<Path, History> histories)
@@ -153,7 +173,9 @@ public final class ClientHistories extends GeneratedTextStream {
   @Nullable String next() {
     Client client = clients.poll();
     if (client == null) {
-      return null;
+      String last = doubt == null ? null : Doubts.line(doubt);
+      doubt = null;
+      return last;
     }
     Event event = client.history.event(client.next).at(client.time());
     if (isRenumbered && !event.isNemesis()) {

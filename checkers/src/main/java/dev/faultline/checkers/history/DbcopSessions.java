@@ -57,7 +57,7 @@ final class DbcopSessions {
 
   static @Nullable InputStream in(Path file, String beginning, InputStream text)
       throws IOException {
-    if (!BEGINNING.matcher(beginning).matches()) {
+    if (!beginning.contains("\"events\"") || !BEGINNING.matcher(beginning).matches()) {
       return null;
     }
     try (text) {
@@ -74,7 +74,7 @@ final class DbcopSessions {
 
   private void read(List<Json> sessions) throws HistoryFormatException {
     for (int i = 0; i < sessions.size(); i++) {
-      List<Json> session = elements(sessions.get(i));
+      List<Json> session = list(sessions.get(i), "session " + (i + 1));
       for (int j = 0; j < session.size(); j++) {
         String where = "transaction " + (j + 1) + " of session " + (i + 1);
         Json committed = member(session.get(j), "committed");
@@ -82,8 +82,13 @@ final class DbcopSessions {
           committed = member(session.get(j), "success");
         }
         List<Json> operations = new ArrayList<>();
-        for (Json event : elements(session.get(j), "events")) {
-          operations.add(operation(event, where));
+        for (Json event :
+            list(member(session.get(j), "events"), "the member \"events\" of " + where)) {
+          // dbcop marks a statement that failed, and so neither read nor wrote anything.
+          if (!Json.of(true).equals(committed)
+              || !Json.of(false).equals(member(event, "success"))) {
+            operations.add(operation(event, where));
+          }
         }
         transactions.add(
             new Transaction(i + 1, j + 1, Json.of(true).equals(committed), operations));
@@ -91,10 +96,19 @@ final class DbcopSessions {
     }
   }
 
+  private List<Json> list(Json value, String what) throws HistoryFormatException {
+    if (value instanceof Json.Array(List<Json> values)) {
+      return values;
+    }
+    throw new HistoryFormatException(
+        file, what + " is not a list", "expected dbcop sessions in JSON");
+  }
+
   private Json operation(Json event, String where) throws HistoryFormatException {
     if (event instanceof Json.Array(List<Json> parts)
         && parts.size() == 3
-        && parts.getFirst() instanceof Json.Text(String word)) {
+        && parts.getFirst() instanceof Json.Text(String word)
+        && (word.equals("r") || word.equals("w"))) {
       return operation(word.equals("w"), parts.get(1), parts.get(2));
     }
     if (event instanceof Json.Obj(Map<String, Json> members)) {

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The last two come from a store whose puts specify the version that they replace. They are
- * converted to etcd operations, which use the same versioning. As in MIT's model, the version that
- * a get returns is ignored.
+ * converted to etcd operations, which use the same versioning.
  *
  * @param f the function name, in lower case
  */
@@ -66,13 +65,18 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
     int given = arguments.size();
     return switch (f) {
       case "get", "read" ->
-          given <= 1 && (result.size() == 1 || (result.size() == 3 && given == 1));
+          given <= 1
+              && (result.size() == 1
+                  || (result.size() == 3 && given == 1 && NUMBER.matcher(result.get(1)).matches()));
       case "put", "set", "write" ->
           isVersioned()
               ? result.size() == 1 && NUMBER.matcher(arguments.getLast()).matches()
               : (given == 1 || given == 2) && (result.isEmpty() || is(DONE));
       case "append" -> (given == 1 || given == 2) && (result.isEmpty() || is(DONE));
-      case CAS -> (given == 2 || given == 3) && result.size() == 1;
+      case CAS ->
+          (given == 2 || given == 3)
+              && result.size() == 1
+              && (is(DONE) || is(REFUSED) || !NUMBER.matcher(result.getFirst()).matches());
       default -> false;
     };
   }
@@ -122,7 +126,7 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
       return versioned(Json.of(arguments.getFirst()));
     }
     String name = reads() ? "read" : f.equals(CAS) ? f : "write";
-    if (ofTexts) {
+    if (ofTexts && !f.equals(CAS)) {
       name = reads() ? "get" : appends() ? f : "put";
     }
     List<Json> values =
@@ -147,8 +151,14 @@ record DescribedOperation(String f, List<String> arguments, List<String> result)
     if (reads()) {
       boolean isThere = !is(List.of("errnokey"));
       Json found = isThere ? Json.of(result.getFirst()) : Json.NULL;
-      Event get = transaction(key, Json.array(Json.of("get"), key, Json.NULL));
-      return new Outcome(get, get.ok(Json.array(Json.array(Json.of("get"), key, found))));
+      Json version = Json.array(Json.of("if-version"), key, Json.of(Long.parseLong(result.get(1))));
+      Event get = transaction(key, version, Json.array(Json.of("get"), key, Json.NULL));
+      String status = result.getLast();
+      return new Outcome(
+          get,
+          isThere && !is(DONE) && !status.isEmpty()
+              ? get.info(new OperationError(status, status, false))
+              : get.ok(Json.array(version, Json.array(Json.of("get"), key, found))));
     }
     Event put =
         transaction(

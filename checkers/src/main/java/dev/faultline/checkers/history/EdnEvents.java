@@ -110,6 +110,10 @@ final class EdnEvents {
     events.add(tagged && !event.isNemesis() ? placed.withOwnKey(this::key) : placed);
   }
 
+  Doubts doubts() {
+    return maker.doubts();
+  }
+
   boolean isEmpty() {
     return events.isEmpty();
   }

@@ -77,6 +77,8 @@ final class ErrorsAndMeta {
     private final Map<T, Integer> numbers = new HashMap<>();
     private final List<@Nullable T> values = new ArrayList<>();
 
+    private Integer next = 1;
+
     Interner() {
       values.add(null);
     }
@@ -86,11 +88,12 @@ final class ErrorsAndMeta {
         return 0;
       }
       // A single lookup, because hashing a long list costs as much as parsing it.
-      int number = numbers.computeIfAbsent(value, unused -> values.size());
-      if (number == values.size()) {
-        values.add(value);
+      Integer known = numbers.putIfAbsent(value, next);
+      if (known != null) {
+        return known;
       }
-      return number;
+      values.add(value);
+      return next++;
     }
 
     int size() {

@@ -9,24 +9,52 @@ import dev.faultline.checkers.history.OperationRecords.Outcome;
 import dev.faultline.checkers.json.Json;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the requests and responses of etcd's robustness tests to transactions of the {@code
  * etcd-kv} model.
  *
- * <p>A range read becomes an empty transaction that keeps only its revision. Requests that change
- * no keys (lease grants, defragmentation and compaction) and reads at an old revision are dropped.
- * A put with a lease is treated as a plain put, because leases never expire in these tests.
- * Unsupported requests, such as revoking a lease, keep their names so that the model can report
- * them.
+ * <p>A transaction with a response keeps only the branch that was executed. Defragmentation has
+ * neither an effect nor a linearizable result, and is omitted. Unknown requests, and unknown
+ * members that do not have Go's zero value, are reported as unchecked.
  */
 public final class EtcdRecord {
+  /** The names of the steps that only the {@code etcd-kv} model has, apart from its conditions. */
+  public static final List<String> STEPS =
+      List.of("range", "else", "attach", "grant", "revoke", "compact");
 
-  private static final String TXN = "txn";
+  private static final Set<String> KNOWN_MEMBERS =
+      Set.of(
+          ("Type Range Txn LeaseGrant LeaseRevoke Defragment Compact Start End Limit KeysOnly"
+                  + " Revision Conditions ExpectedRevision ExpectedVersion OperationsOnSuccess"
+                  + " OperationsOnFailure Put Delete Key Value Hash LeaseID Failure Results KVs Count"
+                  + " Deleted ModRevision Version Error ClientError MemberID")
+              .split(" "));
+  private static final Json TRUE = Json.of(true);
+  private static final List<Json> ZERO_VALUES =
+      List.of(
+          Json.NULL, Json.of(0), Json.of(""), Json.of(false), Json.array(), new Json.Obj(Map.of()));
 
-  private EtcdRecord() {}
+  private final Doubts doubts;
+  private final Predicate<String> isIgnored;
+
+  // The steps of the current operation, without and with their results.
+  private final List<Json> requests = new ArrayList<>();
+  private final List<Json> results = new ArrayList<>();
+
+  /**
+   * Creates a converter. {@code isIgnored} accepts the names of members that the user declared
+   * irrelevant.
+   */
+  EtcdRecord(Doubts doubts, Predicate<String> isIgnored) {
+    this.doubts = doubts;
+    this.isIgnored = isIgnored;
+  }
 
   static boolean isRequest(Json input) {
     return input instanceof Json.Obj(Map<String, Json> members)
@@ -35,120 +63,168 @@ public final class EtcdRecord {
         && members.containsKey("Txn");
   }
 
-  static Optional<Outcome> outcome(Json.Obj request, Json response) {
+  /** Converts one operation, or returns null if the model has no use for it. */
+  @Nullable Outcome outcome(Json request, Json response) {
+    noteUnknownMembers(request);
+    noteUnknownMembers(response);
+    requests.clear();
+    results.clear();
     String type = text(request, "Type");
-    return switch (type) {
-      case "range" -> range(member(request, "Range"), response);
-      case TXN -> Optional.of(transaction(member(request, "Txn"), response));
-      case "leaseGrant", "defragment", "compact" -> Optional.empty();
-      default ->
-          Optional.of(operation(List.of(part(type, Json.NULL, Json.NULL)), List.of(), response));
-    };
-  }
-
-  private static Optional<Outcome> range(Json range, Json response) {
-    if (number(range, "Revision") != 0) {
-      return Optional.empty();
-    }
-    if (!text(range, "End").isEmpty()) {
-      return Optional.of(operation(List.of(), List.of(), response));
-    }
-    Json key = member(range, "Start");
-    return Optional.of(
-        operation(
-            List.of(part("get", key, Json.NULL)),
-            List.of(part("get", key, seen(member(response, "Range")))),
-            response));
-  }
-
-  private static Outcome transaction(Json txn, Json response) {
-    List<Json> asked = new ArrayList<>();
-    for (Json condition : elements(txn, "Conditions")) {
-      long version = number(condition, "ExpectedVersion");
-      Json key = member(condition, "Key");
-      asked.add(
-          version > 0
-              ? part("if-version", key, Json.of(version))
-              : part("if-mod", key, Json.of(number(condition, "ExpectedRevision"))));
-    }
-    List<Json> answers = new ArrayList<>(asked);
-    Json answer = member(response, "Txn");
-    List<Json> results = elements(answer, "Results");
-    List<Json> operations = elements(txn, "OperationsOnSuccess");
-    for (int i = 0; i < operations.size(); i++) {
-      asked.add(operation(operations.get(i), Json.NULL));
-      answers.add(
-          operation(operations.get(i), i < results.size() ? seen(results.get(i)) : Json.NULL));
-    }
-    for (Json otherwise : elements(txn, "OperationsOnFailure")) {
-      if (!text(otherwise, "Type").equals("range-operation")) {
-        asked.add(part("else", Json.NULL, Json.NULL));
-        answers.add(part("else", Json.NULL, Json.NULL));
-      }
-    }
-    boolean refused = Json.of(true).equals(member(answer, "Failure"));
-    Outcome outcome = operation(asked, answers, response);
-    if (!refused || outcome.completion().type() != EventType.OK) {
-      return outcome;
-    }
-    var why = new OperationError(OperationError.COMPARE_FAILED, "a condition did not hold", true);
-    return new Outcome(outcome.invocation(), outcome.invocation().fail(why));
-  }
-
-  /** Converts one operation of a transaction. If it is a read, {@code found} is its result. */
-  private static Json operation(Json operation, Json found) {
-    return switch (text(operation, "Type")) {
-      case "range-operation" -> {
-        Json range = member(operation, "Range");
-        yield text(range, "End").isEmpty()
-            ? part("get", member(range, "Start"), found)
-            : part("range", Json.NULL, Json.NULL);
-      }
-      case "put-operation" -> {
-        Json put = member(operation, "Put");
-        yield part("put", member(put, "Key"), value(member(put, "Value")));
-      }
-      case "delete-operation" ->
-          part("delete", member(member(operation, "Delete"), "Key"), Json.NULL);
-      default -> part(text(operation, "Type"), Json.NULL, Json.NULL);
-    };
-  }
-
-  private static Outcome operation(List<Json> asked, List<Json> answers, Json response) {
     String error = text(response, "Error") + text(response, "ClientError");
-    boolean known =
+    boolean succeeded =
         error.isEmpty()
             && response instanceof Json.Obj
-            && !Json.of(true).equals(member(response, "PartialResponse"))
-            && !Json.of(true).equals(member(response, "Persisted"));
-    long revision = number(response, "Revision");
-    Event invocation = Event.invoke(0, TXN, null, new Json.Array(asked));
-    Event completion =
-        known
-            ? invocation.ok(new Json.Array(answers))
-            : invocation.info(new OperationError("error", error, false));
+            && !TRUE.equals(member(response, "PartialResponse"))
+            && !TRUE.equals(member(response, "Persisted"));
+    Json rejection =
+        type.equals("range") || type.equals("compact")
+            ? rejection(text(response, "ClientError"))
+            : Json.NULL;
+    switch (type) {
+      case "range" ->
+          range(required(request, "Range"), succeeded ? required(response, "Range") : rejection);
+      case "txn" ->
+          transaction(required(request, "Txn"), succeeded ? required(response, "Txn") : Json.NULL);
+      case "leaseGrant" ->
+          add("grant", member(required(request, "LeaseGrant"), "LeaseID"), Json.NULL);
+      case "leaseRevoke" ->
+          add("revoke", member(required(request, "LeaseRevoke"), "LeaseID"), Json.NULL);
+      case "compact" ->
+          add(
+              "compact",
+              Json.of(number(required(request, "Compact"), "Revision")),
+              Json.NULL,
+              rejection);
+      case "defragment" -> {
+        return null;
+      }
+      default -> {
+        doubts.unchecked("an etcd request of type " + type);
+        return null;
+      }
+    }
+    Event invocation = Event.invoke(0, "txn", null, new Json.Array(requests));
+    if (!succeeded && rejection instanceof Json.Null) {
+      return new Outcome(invocation, invocation.info(new OperationError("error", error, false)));
+    }
+    Event completion = invocation.ok(new Json.Array(results));
+    // etcd does not promise that the revision in the response to a compaction is current.
+    long revision = type.equals("compact") ? 0 : number(response, "Revision");
     return new Outcome(
         invocation,
-        known && revision > 0
+        revision > 0
             ? completion.with(new Json.Obj(Map.of("revision", Json.of(revision))))
             : completion);
   }
 
   /**
-   * Returns the result of a single-key read: the value, with its version and revision if they were
-   * recorded.
+   * Returns the model's result for an error that says why a revision is unavailable, or else JSON
+   * null.
    */
-  private static Json seen(Json range) {
-    List<Json> found = elements(range, "KVs");
-    if (found.isEmpty()) {
-      return Json.NULL;
+  private static Json rejection(String error) {
+    if (error.contains("has been compacted")) {
+      return Json.of("compacted");
     }
-    Json entry = found.getFirst();
-    Json value = value(member(entry, "Value"));
-    return member(entry, "Version") instanceof Json.Int version
-            && member(entry, "ModRevision") instanceof Json.Int revision
-        ? Json.array(value, version, revision)
-        : value;
+    return error.contains("future rev") ? Json.of("future") : Json.NULL;
+  }
+
+  private void transaction(Json txn, Json response) {
+    for (Json condition : elements(txn, "Conditions")) {
+      long version = number(condition, "ExpectedVersion");
+      add(
+          version > 0 ? "if-version" : "if-mod",
+          member(condition, "Key"),
+          Json.of(version > 0 ? version : number(condition, "ExpectedRevision")));
+    }
+    boolean failed = TRUE.equals(member(response, "Failure"));
+    if (!failed) {
+      branch(elements(txn, "OperationsOnSuccess"), response);
+    }
+    List<Json> otherwise = elements(txn, "OperationsOnFailure");
+    if (failed
+        || (response instanceof Json.Null
+            && otherwise.stream()
+                .anyMatch(each -> !text(each, "Type").equals("range-operation")))) {
+      add("else", Json.NULL, Json.NULL, TRUE);
+      branch(otherwise, response);
+    }
+  }
+
+  private void branch(List<Json> operations, Json response) {
+    List<Json> answers = elements(response, "Results");
+    if (response instanceof Json.Obj && answers.size() != operations.size()) {
+      doubts.unchecked("an etcd transaction that does not have one result for each operation");
+    }
+    for (int i = 0; i < operations.size(); i++) {
+      Json operation = operations.get(i);
+      Json answer = i < answers.size() ? answers.get(i) : Json.NULL;
+      switch (text(operation, "Type")) {
+        case "range-operation" -> range(required(operation, "Range"), answer);
+        case "put-operation" -> {
+          Json put = required(operation, "Put");
+          add("put", member(put, "Key"), value(member(put, "Value")));
+          if (number(put, "LeaseID") != 0) {
+            add("attach", member(put, "Key"), member(put, "LeaseID"));
+          }
+        }
+        case "delete-operation" ->
+            add(
+                "delete",
+                member(required(operation, "Delete"), "Key"),
+                Json.NULL,
+                member(answer, "Deleted"));
+        default -> doubts.unchecked("an etcd operation of type " + text(operation, "Type"));
+      }
+    }
+  }
+
+  /** Adds a read, as a {@code get} if that expresses all of the request and the response. */
+  private void range(Json range, Json response) {
+    Json start = Json.of(text(range, "Start"));
+    Json.Obj query = new Json.Obj(Map.of("start", start));
+    for (String name : List.of("End", "Limit", "Revision")) {
+      if (!ZERO_VALUES.contains(member(range, name))) {
+        query = query.with(name.toLowerCase(Locale.ROOT), member(range, name));
+      }
+    }
+    boolean keysOnly = TRUE.equals(member(range, "KeysOnly"));
+    List<Json> rows =
+        elements(response, "KVs").stream()
+            .map(entry -> row(member(entry, "Key"), entry, keysOnly))
+            .toList();
+    Json count = member(response, "Count");
+    if (query.members().size() == 1
+        && !(response instanceof Json.Text)
+        && (count instanceof Json.Null || count.equals(Json.of(rows.size())))) {
+      if (rows.isEmpty()) {
+        add("get", start, Json.NULL);
+        return;
+      }
+      List<Json> row = elements(rows.getFirst());
+      if (rows.size() == 1 && row.getFirst().equals(start) && !row.contains(Json.NULL)) {
+        add("get", start, Json.NULL, new Json.Array(row.subList(1, row.size())));
+        return;
+      }
+    }
+    add(
+        "range",
+        query,
+        Json.NULL,
+        response instanceof Json.Text
+            ? response
+            : new Json.Obj(Map.of("kvs", new Json.Array(rows))).with("count", count));
+  }
+
+  /**
+   * Converts a key's recorded state to {@code [key, value, version, modRevision]}, with null for
+   * what was not recorded.
+   */
+  public static Json row(Json key, Json entry, boolean keysOnly) {
+    return Json.array(
+        key,
+        keysOnly ? Json.NULL : value(member(entry, "Value")),
+        member(entry, "Version"),
+        member(entry, "ModRevision"));
   }
 
   /**
@@ -159,7 +235,35 @@ public final class EtcdRecord {
     return hash == 0 ? Json.of(text(value, "Value")) : Json.of("#" + hash);
   }
 
-  private static Json part(String word, Json key, Json value) {
-    return Json.array(Json.of(word), key, value);
+  private void add(String step, Json key, Json argument) {
+    add(step, key, argument, argument);
+  }
+
+  private void add(String step, Json key, Json argument, Json result) {
+    requests.add(Json.array(Json.of(step), key, argument));
+    results.add(Json.array(Json.of(step), key, result));
+  }
+
+  private Json required(Json object, String name) {
+    Json value = member(object, name);
+    if (!(value instanceof Json.Obj)) {
+      doubts.unchecked("an etcd operation that lacks its member \"" + name + "\"");
+    }
+    return value;
+  }
+
+  private void noteUnknownMembers(Json value) {
+    elements(value).forEach(this::noteUnknownMembers);
+    if (value instanceof Json.Obj(Map<String, Json> members)) {
+      members.forEach((name, content) -> {
+        if (KNOWN_MEMBERS.contains(name)) {
+          noteUnknownMembers(content);
+        } else if (!ZERO_VALUES.contains(content) && !isIgnored.test(name)) {
+          doubts.unchecked(
+              "the member \"%s\" of an etcd operation; ignore it with --member %s=nothing"
+                  .formatted(name, name));
+        }
+      });
+    }
   }
 }

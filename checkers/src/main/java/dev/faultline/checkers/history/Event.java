@@ -66,6 +66,10 @@ public record Event(
     return new Event(timeNanos, other, type, f, key, value, node, error, meta);
   }
 
+  Event by(int otherProcess, long otherNanos) {
+    return new Event(otherNanos, otherProcess, type, f, key, value, node, error, meta);
+  }
+
   Event withValue(Json other) {
     return new Event(timeNanos, process, type, f, key, other, node, error, meta);
   }

@@ -49,6 +49,9 @@ final class EventMaker {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
   private final EventMembers names;
+  private final LayoutCache layouts;
+  private final boolean isSuccessDeclared;
+  private final Doubts doubts = new Doubts();
   private final Function<Json, @Nullable String> keys;
   private final UnaryOperator<String> words;
   private final UnreadMembers unread;
@@ -66,6 +69,10 @@ final class EventMaker {
   /** Whether objects were written, so that one which a read returns may be the stored value. */
   private boolean writesObjects;
 
+  private boolean hasNamedProcess;
+  private int lastAnonymous = -1;
+  private String lastFunction = "";
+  private String lastUsual = "";
   private boolean someHaveTimes;
   private boolean someLackTimes;
   private boolean fractions;
@@ -88,6 +95,8 @@ final class EventMaker {
       UnaryOperator<String> words,
       boolean ofRecords) {
     this.names = new EventMembers(memberMapping);
+    this.layouts = new LayoutCache(members -> names.understood(members, true));
+    this.isSuccessDeclared = memberMapping.containsValue(Member.SUCCESS);
     this.keys = keys;
     this.words = words;
     this.unread = new UnreadMembers(ofRecords);
@@ -95,9 +104,9 @@ final class EventMaker {
 
   /** Returns whether {@code given} has any member of an event. A line of run metadata has none. */
   boolean isEvent(Map<String, Json> given) {
-    Map<String, Json> members = names.understood(given);
-    return Stream.of("process", "f", VALUE).anyMatch(members::containsKey)
-        || Member.TYPE.canBe(members.getOrDefault("type", Json.NULL));
+    EventFields members = layouts.resolve(given);
+    return Stream.of(Member.PROCESS, Member.F, Member.VALUE).anyMatch(members::has)
+        || Member.TYPE.canBe(members.get(Member.TYPE));
   }
 
   /**
@@ -106,40 +115,54 @@ final class EventMaker {
    * @throws IllegalHistoryException if they do not form a valid event
    */
   Event make(Map<String, Json> given) {
-    boolean own = names.areOwn(given);
-    Map<String, Json> members = own ? given : names.understood(given);
-    Json kind = members.getOrDefault("type", Json.NULL);
+    EventFields canonical = names.canonical(given);
+    return canonical == null
+        ? make(layouts.resolve(given), false, given)
+        : make(canonical, true, given);
+  }
+
+  /** Builds the invocation or the completion of a record whose members are already resolved. */
+  Event make(EventFields members) {
+    return make(members, false, Map.of());
+  }
+
+  private Event make(EventFields members, boolean own, Map<String, Json> given) {
+    Json kind = members.get(Member.TYPE);
     EventType type = kind instanceof Json.Text(String word) ? EventType.named(word) : null;
-    int process = process(required(members, "process"), type);
+    int process = process(members, type);
     if (process == Event.NEMESIS) {
+      noteIfClient(members);
       type = EventType.INFO;
     } else if (type == null) {
       throw kind instanceof Json.Null
           ? missing("type")
           : expected("type", "invoke, ok, fail or info", kind);
-    } else if (!own && !(members.getOrDefault("id", Json.NULL) instanceof Json.Null)) {
-      process = lane(process, type, members.getOrDefault("id", Json.NULL));
+    } else if (!own && !(members.get(Member.ID) instanceof Json.Null)) {
+      process = lane(process, type, members.get(Member.ID));
     }
-    long nanos = time(members.getOrDefault("time", Json.NULL));
+    long nanos = time(members.get(Member.TIME));
     Event invocation = type == EventType.INVOKE ? null : open.take(process);
-    String key = keys.apply(members.getOrDefault("key", Json.NULL));
+    String key = keys.apply(members.get(Member.KEY));
     if (!own && invocation != null && key != null && !key.equals(invocation.key())) {
       members = names.understood(given, false); // For example, the partition that the server chose.
       key = null;
     }
-    Json reported = members.get(VALUE);
+    Json reported = members.find(Member.VALUE);
     Json value = reported == null ? Json.NULL : EventWords.withWholeReads(reported);
-    String f = function(members.get("f"), process, type, reported, invocation);
+    String f = function(members.find(Member.F), process, type, reported, invocation);
+    String usual = own && !hasObject(value) ? f : usual(f);
     if (!own) {
       value = value(f, value, members, invocation);
     }
     if (process != Event.NEMESIS && (!own || hasObject(value))) {
-      value = plain(Synonyms.usual(f), type, value, own);
+      value = plain(usual, type, value, members.unread());
     }
-    Json reportedError = members.getOrDefault("error", Json.NULL);
+    Json reportedError = members.get(Member.ERROR);
     OperationError error = isError(reportedError) ? error(reportedError, type) : null;
-    boolean refused = !own && isRefused(members) && !REFUSED.contains(Synonyms.usual(f));
-    if (type == EventType.OK && (error != null || refused || isDenied(f, value, invocation))) {
+    if (type == EventType.OK
+        && (error != null
+            || (!own && isFlagged(usual, members))
+            || isDenied(f, value, invocation))) {
       type = EventType.INFO;
     }
     Event event =
@@ -150,11 +173,11 @@ final class EventMaker {
             f,
             key,
             value,
-            node(members.getOrDefault("node", Json.NULL)),
+            node(members.get(Member.NODE)),
             error,
-            members.get("meta") instanceof Json.Obj meta ? meta : null);
+            members.find(Member.META) instanceof Json.Obj meta ? meta : null);
     if (process != Event.NEMESIS) {
-      note(event, invocation, own ? Map.of() : names.unread(), reported == null);
+      note(event, invocation, members.unread(), reported == null);
     }
     timeNanos = nanos;
     return event;
@@ -174,12 +197,19 @@ final class EventMaker {
     return processes.byNumber();
   }
 
-  /** Returns an ambiguity in the events so far that may affect the verdict, if there is one. */
+  /** After the last event, returns an ambiguity that may affect the verdict, if there is one. */
   Optional<Doubt> doubt() {
     long values = indeterminateCount + withoutValue.size();
-    return unread
-        .doubt()
-        .or(() -> values == 0 ? Optional.empty() : Optional.of(Doubt.ofArguments(values)));
+    unread.doubt().ifPresent(doubts::add);
+    if (values > 0) {
+      doubts.add(Doubt.ofArguments(values));
+    }
+    return doubts.strongest();
+  }
+
+  /** Returns the collector to which the importer of this file reports. */
+  Doubts doubts() {
+    return doubts;
   }
 
   static boolean needsArgument(String f) {
@@ -237,6 +267,32 @@ final class EventMaker {
       throw expected("time", "an integer, in nanoseconds, or a date", json);
     }
     return nanos.getAsLong();
+  }
+
+  /**
+   * Returns the process of an event. If no event names one, operations must not overlap, and each
+   * gets its own process so that no session order is assumed.
+   */
+  private int process(EventFields members, @Nullable EventType type) {
+    Json named = members.get(Member.PROCESS);
+    if (!(named instanceof Json.Null) && lastAnonymous < 0) {
+      hasNamedProcess = true;
+      return process(named, type);
+    }
+    boolean isPending = lastAnonymous >= 0 && open.has(lastAnonymous);
+    if (!(named instanceof Json.Null)) {
+      throw new IllegalHistoryException(
+          "process",
+          "member \"process\" is missing from the earlier events",
+          "give every event a process");
+    }
+    if (hasNamedProcess
+        || type == null
+        || (isPending && type == EventType.INVOKE)
+        || !(members.has(Member.F) || members.has(Member.VALUE))) {
+      throw missing("process");
+    }
+    return isPending ? lastAnonymous : ++lastAnonymous;
   }
 
   /**
@@ -301,12 +357,12 @@ final class EventMaker {
   }
 
   /** Returns the value of an event in a foreign format, which may store it in other members. */
-  private Json value(String f, Json value, Map<String, Json> members, @Nullable Event invocation) {
-    Json old = members.get("old");
-    Json next = members.get("new");
+  private Json value(String f, Json value, EventFields members, @Nullable Event invocation) {
+    Json old = members.find(Member.OLD);
+    Json next = members.find(Member.NEW);
     Json whole = value;
     if (value instanceof Json.Null && old != null && next != null) {
-      Json amount = names.unread().remove("amount");
+      Json amount = members.unread().remove("amount");
       whole =
           f.equals("transfer") && amount != null
               ? new Json.Obj(Map.of()).with("from", old).with("to", next).with("amount", amount)
@@ -315,10 +371,18 @@ final class EventMaker {
     if (invocation != null && isRefused(members) && REFUSED.contains(Synonyms.usual(f))) {
       return Json.of(false);
     }
-    Json answer = members.get("answer");
+    Json answer = members.find(Member.ANSWER);
     boolean repeats =
         invocation != null && (whole instanceof Json.Null || whole.equals(invocation.value()));
     if (answer == null || !repeats) {
+      if (answer != null
+          && invocation != null
+          && !isAcknowledgement(answer)
+          && !answer.equals(whole)
+          && usual(f).equals("read")) {
+        doubts.unchecked(
+            "the second of two different results of a read; ignore one with --member NAME=nothing");
+      }
       return whole;
     }
     // A bare acknowledgement is not a result, but null and true are valid results of a read.
@@ -327,7 +391,7 @@ final class EventMaker {
             ? !isAcknowledgement(answer)
             : !(answer instanceof Json.Text
                 && isAcknowledgement(answer)
-                && members.containsKey(VALUE));
+                && members.has(Member.VALUE));
     return hasResult ? EventWords.withWholeReads(answer) : whole;
   }
 
@@ -339,7 +403,7 @@ final class EventMaker {
   }
 
   /** Converts a {@linkplain StructuredValues structured value} of the function {@code f}. */
-  private Json plain(String f, EventType type, Json value, boolean hasOnlyOwnMembers) {
+  private Json plain(String f, EventType type, Json value, Map<String, Json> others) {
     writesObjects |= f.equals("write") && type == EventType.INVOKE && hasObject(value);
     if (f.equals("cas")) {
       return StructuredValues.casArgument(value);
@@ -347,8 +411,8 @@ final class EventMaker {
     if (!f.equals("read")) {
       return value;
     }
-    String flag = hasOnlyOwnMembers ? null : StructuredValues.presenceFlag(names.unread());
-    if (flag != null && Json.of(false).equals(names.unread().remove(flag))) {
+    String flag = others.isEmpty() ? null : StructuredValues.presenceFlag(others);
+    if (flag != null && Json.of(false).equals(others.remove(flag))) {
       return Json.NULL;
     }
     return type == EventType.OK && !writesObjects ? StructuredValues.readResult(value) : value;
@@ -370,13 +434,74 @@ final class EventMaker {
         && WRITES.contains(f);
   }
 
-  private static boolean isRefused(Map<String, Json> members) {
-    return Json.of(false).equals(members.get("success"));
+  private static boolean isRefused(EventFields members) {
+    return isFlag(members.get(Member.SUCCESS), false);
+  }
+
+  /**
+   * Returns whether {@code flag} is {@code expected}, written as a boolean, a string, or 0 or 1.
+   */
+  private static boolean isFlag(Json flag, boolean expected) {
+    return (flag instanceof Json.Bool(boolean bool) && bool == expected)
+        || (flag instanceof Json.Int(long number) && number == (expected ? 1 : 0))
+        || (flag instanceof Json.Text(String text)
+            && text.equalsIgnoreCase(String.valueOf(expected)));
+  }
+
+  /** Returns whether the flags of an {@code ok} completion say that its outcome is unknown. */
+  private boolean isFlagged(String f, EventFields members) {
+    if (!members.has(Member.SUCCESS) && !members.has(Member.UNKNOWN)) {
+      return false;
+    }
+    for (Member member : List.of(Member.SUCCESS, Member.UNKNOWN)) {
+      Json flag = members.get(member);
+      if (!(flag instanceof Json.Null || isFlag(flag, true) || isFlag(flag, false))) {
+        doubts.unchecked(
+            "the flag "
+                + member.word()
+                + "="
+                + JsonWriter.toString(flag)
+                + ", which is neither true nor false");
+      }
+    }
+    if (isFlag(members.get(Member.UNKNOWN), true)) {
+      return true;
+    }
+    boolean failed = isRefused(members) && !REFUSED.contains(f);
+    if (failed
+        && f.equals("read")
+        && !isSuccessDeclared
+        && !(members.get(Member.ANSWER) instanceof Json.Null)) {
+      doubts.unchecked(
+          "the result of a read whose success flag is false; use --member NAME=success if the read failed, or --member NAME=nothing if the key was absent");
+    }
+    return failed;
+  }
+
+  /** Returns the canonical name of {@code f}. Consecutive events often have the same function. */
+  private String usual(String f) {
+    if (!f.equals(lastFunction)) {
+      lastFunction = f;
+      lastUsual = Synonyms.usual(f);
+    }
+    return lastUsual;
+  }
+
+  /** Reports an event that was taken for a fault although it has the function of a client. */
+  private void noteIfClient(EventFields members) {
+    String process = JsonWriter.toString(members.get(Member.PROCESS));
+    if (!process.toLowerCase(Locale.ROOT).contains(HistoryLines.NEMESIS)
+        && members.get(Member.F) instanceof Json.Text(String f)
+        && Synonyms.names().contains(Synonyms.usual(words.apply(f)))) {
+      doubts.unchecked("a " + f + " of process " + process + ", which has no event of type invoke");
+    }
   }
 
   private static boolean isError(Json error) {
+    if (error instanceof Json.Null) {
+      return false;
+    }
     return switch (error) {
-      case Json.Null() -> false;
       case Json.Bool(boolean wrong) -> wrong;
       case Json.Text(String text) -> !NO_ERROR.contains(text.toLowerCase(Locale.ROOT));
       case Json.Int(long code) -> code != 0;
@@ -411,19 +536,10 @@ final class EventMaker {
   }
 
   private static @Nullable String node(Json node) {
-    return switch (node) {
-      case Json.Text(String text) -> text;
-      case Json.Int(long number) -> Long.toString(number);
-      default -> null;
-    };
-  }
-
-  private static Json required(Map<String, Json> members, String member) {
-    Json value = members.getOrDefault(member, Json.NULL);
-    if (value instanceof Json.Null) {
-      throw missing(member);
+    if (node instanceof Json.Text(String text)) {
+      return text;
     }
-    return value;
+    return node instanceof Json.Int(long number) ? Long.toString(number) : null;
   }
 
   private static IllegalHistoryException missing(String member) {

@@ -4,12 +4,12 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,18 +20,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class EventMembers {
 
-  private static final Set<String> OWN =
-      Set.of("index", "time", "process", "type", "f", "key", "value", "node", "error", "meta");
-
-  /** Functions whose arguments may be split over two members, for the old and the new value. */
-  private static final List<String> HAVE_TWO = List.of("cas", "transfer");
+  private static final List<Member> IN_RESULT =
+      List.of(Member.VALUE, Member.SUCCESS, Member.UNKNOWN, Member.ERROR);
 
   private static final Member[] MEMBERS = Member.values();
 
   private final Map<String, Member> memberMapping;
   private final Map<String, Map<Member, Integer>> ranks = new HashMap<>();
   private final Map<String, Boolean> describing = new HashMap<>();
-  private Map<String, Json> unread = Map.of();
 
   /**
    * Creates a mapper.
@@ -42,36 +38,86 @@ final class EventMembers {
     this.memberMapping = memberMapping;
   }
 
-  /** Returns whether {@code members} uses only canonical names, so that no mapping is needed. */
-  boolean areOwn(Map<String, Json> members) {
-    return memberMapping.isEmpty() && OWN.containsAll(members.keySet());
+  /** Returns the fields of an event that uses only canonical names, or null if it needs mapping. */
+  @Nullable EventFields canonical(Map<String, Json> members) {
+    if (!memberMapping.isEmpty()) {
+      return null;
+    }
+    EventFields fields = new EventFields(Collections.emptyMap());
+    members.forEach((name, value) -> fields.put(canonical(name), value));
+    return fields.has(Member.NOTHING) ? null : fields;
   }
 
-  /** Returns the recognized members under their {@linkplain Member#word canonical names}. */
-  Map<String, Json> understood(Map<String, Json> members) {
-    return understood(members, true);
+  private static Member canonical(String name) {
+    return switch (name) {
+      case "index" -> Member.INDEX;
+      case "time" -> Member.TIME;
+      case "process" -> Member.PROCESS;
+      case "type" -> Member.TYPE;
+      case "f" -> Member.F;
+      case "key" -> Member.KEY;
+      case "value" -> Member.VALUE;
+      case "node" -> Member.NODE;
+      case "error" -> Member.ERROR;
+      case "meta" -> Member.META;
+      default -> Member.NOTHING;
+    };
+  }
+
+  /**
+   * Classifies a value for {@link LayoutCache}. {@link #understood} must treat all values with the
+   * same number alike.
+   */
+  static int kindOf(Json value) {
+    if (value instanceof Json.Int) {
+      return 0;
+    }
+    if (value instanceof Json.Text(String text)) {
+      if (!text.isEmpty() && Character.isDigit(text.charAt(0))) {
+        return Member.TIME.canBe(value) ? 1 : 2;
+      }
+      return EventType.named(text) != null ? 3 : hasOldAndNew(text) ? 4 : 2;
+    }
+    if (value instanceof Json.Obj) {
+      return 5;
+    }
+    if (value instanceof Json.Null) {
+      return 6;
+    }
+    return value instanceof Json.Bool ? 7 : value instanceof Json.Array ? 8 : 9;
+  }
+
+  /**
+   * Returns whether the argument of {@code f} may be split over two members, for the old and the
+   * new value.
+   */
+  static boolean hasOldAndNew(String f) {
+    return switch (f) {
+      case "cas", "CAS", "Cas", "transfer", "TRANSFER", "Transfer" -> true;
+      default -> false;
+    };
   }
 
   /**
    * Returns the recognized members. Key-like names are recognized only if {@code mayHaveKey} is
    * set.
    */
-  Map<String, Json> understood(Map<String, Json> members, boolean mayHaveKey) {
+  EventFields understood(Map<String, Json> members, boolean mayHaveKey) {
     Map<String, Json> left = unfolded(members);
-    Map<String, Json> found = new LinkedHashMap<>();
+    EventFields found = new EventFields(left);
     List<Json> keys = new ArrayList<>();
     memberMapping.forEach((name, member) -> {
       Json value = left.remove(name);
       if (value != null && member == Member.KEY) {
         keys.add(value);
       } else if (value != null && member != Member.NOTHING) {
-        found.putIfAbsent(member.word(), value);
+        found.putIfAbsent(member, value);
       }
     });
     for (Member member : MEMBERS) {
       if (member == Member.KEY) {
         takeKeys(mayHaveKey ? left : new HashMap<>(), keys);
-      } else if (isMeant(member, found) && !found.containsKey(member.word())) {
+      } else if (isMeant(member, found) && !found.has(member)) {
         take(member, left, found);
       }
     }
@@ -79,31 +125,31 @@ final class EventMembers {
     String thread = best(Member.PROCESS, left);
     Json id = thread == null ? null : left.get(thread);
     if (id != null) {
-      found.putIfAbsent(Member.ID.word(), id);
+      found.putIfAbsent(Member.ID, id);
     }
     if (!keys.isEmpty()) {
       found.put(
-          Member.KEY.word(),
+          Member.KEY,
           keys.size() == 1 ? keys.getFirst() : Json.of(JsonWriter.toString(new Json.Array(keys))));
     }
-    Json type = found.getOrDefault(Member.TYPE.word(), Json.NULL);
-    if (!found.containsKey(Member.F.word()) && !Member.TYPE.canBe(type) && Member.F.canBe(type)) {
-      found.put(Member.F.word(), type);
-      found.remove(Member.TYPE.word());
+    Json type = found.get(Member.TYPE);
+    if (!found.has(Member.F) && !Member.TYPE.canBe(type) && Member.F.canBe(type)) {
+      found.put(Member.F, type);
+      found.put(Member.TYPE, null);
     }
-    if (found.get(Member.ANSWER.word()) instanceof Json.Obj(Map<String, Json> parts)) {
+    if (found.get(Member.ANSWER) instanceof Json.Obj(Map<String, Json> parts)) {
       open(parts, found);
     }
     left.entrySet().removeIf(member -> describes(member.getKey(), member.getValue()));
-    unread = left;
+
     return found;
   }
 
-  private void take(Member member, Map<String, Json> left, Map<String, Json> found) {
+  private void take(Member member, Map<String, Json> left, EventFields found) {
     String name = best(member, left);
     Json value = name == null ? null : left.remove(name);
     if (value != null) {
-      found.put(member.word(), value);
+      found.put(member, value);
     }
   }
 
@@ -152,23 +198,34 @@ final class EventMembers {
   }
 
   /** Splits a result object into its value, success flag and error. */
-  private void open(Map<String, Json> parts, Map<String, Json> found) {
+  private void open(Map<String, Json> parts, EventFields found) {
     Map<String, Json> left = new LinkedHashMap<>(parts);
-    Map<String, Json> inside = new HashMap<>();
-    for (Member member : List.of(Member.VALUE, Member.SUCCESS, Member.ERROR)) {
-      take(member, left, inside);
+    EventFields inside = new EventFields(left);
+    memberMapping.forEach((name, member) -> {
+      Member meaning = member == Member.ANSWER ? Member.VALUE : member;
+      Json value =
+          meaning == Member.NOTHING || IN_RESULT.contains(meaning) ? left.remove(name) : null;
+      if (value != null) {
+        inside.put(meaning, value);
+      }
+    });
+    for (Member member : IN_RESULT) {
+      if (!inside.has(member)) {
+        take(member, left, inside);
+      }
     }
-    if (!inside.isEmpty()
-        && left.entrySet().stream().allMatch(each -> describes(each.getKey(), each.getValue()))) {
-      Json value = inside.remove(Member.VALUE.word());
-      found.put(Member.ANSWER.word(), value == null ? Json.NULL : value);
-      inside.forEach(found::putIfAbsent);
+    boolean isUnderstood =
+        left.size() < parts.size()
+            && left.entrySet().stream().allMatch(each -> describes(each.getKey(), each.getValue()));
+    if (!isUnderstood) {
+      return;
     }
-  }
-
-  /** Returns the unrecognized members of the most recently mapped event. */
-  Map<String, Json> unread() {
-    return unread;
+    found.put(Member.ANSWER, inside.get(Member.VALUE));
+    for (Member member : IN_RESULT) {
+      if (member != Member.VALUE && inside.has(member) && found.get(member) instanceof Json.Null) {
+        found.put(member, inside.get(member));
+      }
+    }
   }
 
   /**
@@ -204,13 +261,12 @@ final class EventMembers {
    * Returns whether to look for {@code member}. Some members have names that usually mean something
    * else, and apply only in certain contexts.
    */
-  private static boolean isMeant(Member member, Map<String, Json> found) {
+  private static boolean isMeant(Member member, EventFields found) {
     return switch (member) {
       case NOTHING -> false;
-      case CALL -> !Member.TYPE.canBe(found.getOrDefault(Member.TYPE.word(), Json.NULL));
-      case RETURN -> found.containsKey(Member.CALL.word());
-      case OLD, NEW ->
-          !(found.get(Member.F.word()) instanceof Json.Text(String f)) || HAVE_TWO.contains(f);
+      case CALL -> !Member.TYPE.canBe(found.get(Member.TYPE));
+      case RETURN -> found.has(Member.CALL);
+      case OLD, NEW -> !(found.get(Member.F) instanceof Json.Text(String f)) || hasOldAndNew(f);
       default -> true;
     };
   }

@@ -1,6 +1,5 @@
 package dev.faultline.checkers.history;
 
-import dev.faultline.checkers.Times;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -8,6 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -56,9 +56,10 @@ record EventOrderResolver(
   }
 
   private History ofCompletions(Optional<EventOrder> chosen) throws HistoryFormatException {
+    Doubt assumed = doubt == null && cutOff ? Doubts.TRUNCATED : doubt;
     History atOnce =
         filled(LoneCompletions.atOnce(events), new HistoryBuilder())
-            .build(cutOff, null, processNames, doubt);
+            .build(cutOff, null, processNames, assumed);
     OtherOrder other =
         chosen.isPresent()
             ? null
@@ -68,7 +69,7 @@ record EventOrderResolver(
     return chosen.equals(Optional.of(EventOrder.TIME))
         ? atOnce
         : filled(LoneCompletions.inTurn(events), new HistoryBuilder())
-            .build(cutOff, other, processNames, doubt);
+            .build(cutOff, other, processNames, assumed);
   }
 
   /**
@@ -125,11 +126,12 @@ record EventOrderResolver(
             events.getFirst().event().timeNanos(),
             events.getLast().event().timeNanos(),
             events.size());
-    return "line %s: time goes back from %s to %s"
-        .formatted(
-            events.get(back).line(),
-            Times.moment(back == 0 ? 0 : scale.nanos(events.get(back - 1).event().timeNanos())),
-            Times.moment(scale.nanos(events.get(back).event().timeNanos())));
+    return String.format(
+        Locale.ROOT,
+        "line %s: time goes back from %.3f s to %.3f s",
+        events.get(back).line(),
+        back == 0 ? 0 : scale.nanos(event(back - 1).timeNanos()) / 1e9,
+        scale.nanos(event(back).timeNanos()) / 1e9);
   }
 
   /**

@@ -4,7 +4,6 @@ import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonReader;
 import dev.faultline.checkers.json.JsonReader.Place;
 import dev.faultline.checkers.json.SyntaxException;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class EventParser {
 
   private final JsonReader json = new JsonReader();
-  private final Map<String, Json> members = new LinkedHashMap<>();
+
   private final EventMaker maker;
   private final boolean isIndexed;
   private boolean closed;
@@ -36,19 +35,20 @@ final class EventParser {
    * @throws IllegalHistoryException if the object is not a valid event
    */
   @Nullable Event parse(byte[] bytes, int length) {
-    members.clear();
+
     closed = false;
     json.reset(bytes, 0, length);
-    json.readMembers(members);
+    Map<String, Json> members = json.readMembers();
     closed = true;
     json.expectEnd();
-    checkIndex();
+    checkIndex(members);
     try {
       return maker.make(members);
     } catch (IllegalHistoryException e) {
       if (maker.isEvent(members)) {
         throw e;
       }
+      maker.doubts().readLine(members);
       return null;
     }
   }
@@ -74,7 +74,7 @@ final class EventParser {
    * Checks that indexes increase. Gaps are allowed, as in an excerpt, but a decrease means that
    * lines were reordered.
    */
-  private void checkIndex() {
+  private void checkIndex(Map<String, Json> members) {
     if (isIndexed && members.get("index") instanceof Json.Int(long given)) {
       if (given <= index) {
         throw new IllegalHistoryException(

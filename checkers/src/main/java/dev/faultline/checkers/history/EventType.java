@@ -1,6 +1,5 @@
 package dev.faultline.checkers.history;
 
-import java.util.Arrays;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +13,8 @@ public enum EventType {
   FAIL,
   /** The outcome is unknown: the operation may take effect at any later time, or never. */
   INFO;
+
+  private static final EventType[] ALL = values();
 
   private final String word = name().toLowerCase(Locale.ROOT);
 
@@ -34,10 +35,12 @@ public enum EventType {
       case "info" -> INFO;
       default -> {
         String plain = EventWords.plain(word);
-        yield Arrays.stream(values())
-            .filter(type -> type.word.equalsIgnoreCase(plain))
-            .findAny()
-            .orElse(null);
+        for (EventType type : ALL) {
+          if (type.word.equalsIgnoreCase(plain)) {
+            yield type;
+          }
+        }
+        yield null;
       }
     };
   }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Extracts the list of events from a JSON or EDN wrapper object, such as {@code {"test": "t",
  * "history": [{"process": 0, …}]}}. Text before the list is replaced by spaces, and text after it
- * is dropped.
+ * is dropped, unless it has another list of operations.
  */
 final class EventsMember extends FilterInputStream {
 
@@ -28,18 +28,27 @@ final class EventsMember extends FilterInputStream {
   private static final Pattern FIRST =
       Pattern.compile("[\\[(]\\s*(#\\S+\\s*)?\\{[^{}]*(\\{[^{}]*}[^{}]*)*");
 
+  /** Matches the first object of a list. */
+  private static final Pattern ANOTHER_HISTORY =
+      Pattern.compile("[\\[(]\\s*(#\\S+\\s*)?\\{[^{}]*+(\\{[^{}]*+}[^{}]*+){0,4}");
+
+  private static final int REST_BYTES = 1 << 20;
+
+  private final Path file;
   private int depth;
   private boolean isText;
   private boolean isEscaped;
   private boolean isOver;
 
-  private EventsMember(InputStream list) {
+  private EventsMember(Path file, InputStream list) {
     super(list);
+    this.file = file;
   }
 
-  static @Nullable InputStream in(Path unused, String beginning, InputStream text)
+  static @Nullable InputStream in(Path file, String beginning, InputStream text)
       throws IOException {
-    if (!beginning.stripLeading().startsWith("{")) {
+    if (!beginning.stripLeading().startsWith("{")
+        || (beginning.indexOf('[') < 0 && beginning.indexOf('(') < 0)) {
       return null;
     }
     Matcher lists = LIST_OF_MAPS.matcher(beginning);
@@ -52,7 +61,8 @@ final class EventsMember extends FilterInputStream {
       if (first.lookingAt() && HistoryFormat.containsEvent(first.group())) {
         text.skipNBytes(before.getBytes(UTF_8).length);
         byte[] blanks = before.replaceAll("[^\n]", " ").getBytes(UTF_8);
-        return new SequenceInputStream(new ByteArrayInputStream(blanks), new EventsMember(text));
+        return new SequenceInputStream(
+            new ByteArrayInputStream(blanks), new EventsMember(file, text));
       }
     }
     return null;
@@ -60,9 +70,8 @@ final class EventsMember extends FilterInputStream {
 
   @Override
   public int read() throws IOException {
-    int c = isOver ? -1 : super.read();
-    see(c);
-    return c;
+    byte[] one = new byte[1];
+    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
   }
 
   @Override
@@ -71,10 +80,24 @@ final class EventsMember extends FilterInputStream {
     for (int i = 0; i < count; i++) {
       see(into[start + i]);
       if (isOver) {
+        rejectSecondList(
+            new String(into, start + i + 1, count - i - 1, UTF_8)
+                + new String(in.readNBytes(REST_BYTES), UTF_8));
         return i + 1;
       }
     }
     return count;
+  }
+
+  private void rejectSecondList(String rest) throws HistoryFormatException {
+    for (Matcher list = ANOTHER_HISTORY.matcher(rest); list.find(); ) {
+      if (HistoryFormat.containsCall(list.group())) {
+        throw new HistoryFormatException(
+            file,
+            "it contains several lists of operations",
+            "join them, or put each client's list in a separate file and pass their directory");
+      }
+    }
   }
 
   private void see(int c) {

@@ -24,6 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HistoryBuilder {
 
+  private static final int DEADLINE_MASK = (1 << 10) - 1;
+
   private final List<EventChunk> chunks = new ArrayList<>();
   private final Interner<String> functions = new Interner<>();
   private final Interner<String> keys = new Interner<>();
@@ -86,6 +88,9 @@ public final class HistoryBuilder {
    */
   public int append(Event event) {
     int index = size;
+    if ((index & DEADLINE_MASK) == DEADLINE_MASK) {
+      ReadDeadline.check();
+    }
     Pairing.Waiting invoked = pairing.take(index, event);
     int counterpart = invoked == null ? -1 : invoked.index();
     int slot = index & EventChunk.EVENT_MASK;

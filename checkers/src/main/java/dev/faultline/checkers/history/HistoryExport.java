@@ -50,6 +50,9 @@ public final class HistoryExport {
         }
         out.append(line);
       }
+      if (format == HistoryFormat.NDJSON) {
+        out.append(history.doubt().map(Doubts::line).orElse(""));
+      }
     }
   }
 

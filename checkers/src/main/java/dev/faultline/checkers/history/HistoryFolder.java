@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -65,10 +67,12 @@ public final class HistoryFolder {
    *
    * @throws HistoryFormatException if the files cannot be merged
    */
-  public static InputStream joined(List<Path> files) throws IOException {
+  public static InputStream joined(
+      List<Path> files, Optional<EventOrder> order, Map<String, Member> memberMapping)
+      throws IOException {
     Path first = files.getFirst();
     if (!first.endsWith(OPERATIONS) && !KafkaToolOutput.isIn(first)) {
-      return ClientHistories.of(files);
+      return ClientHistories.of(files, order, memberMapping, otherHistories(files));
     }
     List<InputStream> parts = new ArrayList<>();
     for (Path file : files) {
@@ -98,17 +102,40 @@ public final class HistoryFolder {
         alike.computeIfAbsent(name.replaceAll("\\d+", "0"), unused -> new ArrayList<>()).add(file);
       }
     }
-    alike.values().removeIf(group -> group.size() < 2 || !containsEvents(group.getFirst()));
+    alike
+        .values()
+        .removeIf(
+            group -> group.size() < 2 || !begins(group.getFirst(), HistoryFormat::containsEvent));
     return alike.size() == 1 ? alike.values().iterator().next() : printed;
+  }
+
+  /**
+   * Reports the files next to the clients' that have the same extension and also contain events.
+   */
+  private static Doubts otherHistories(List<Path> files) throws IOException {
+    Doubts doubts = new Doubts();
+    String extension = files.getFirst().toString().replaceFirst("(?s).*\\.", ".");
+    try (Stream<Path> entries = Files.list(files.getFirst().resolveSibling(""))) {
+      entries
+          .filter(file ->
+              file.toString().endsWith(extension)
+                  && !files.contains(file)
+                  && begins(file, HistoryFormat::containsCall))
+          .sorted()
+          .forEach(file ->
+              doubts.unchecked(
+                  file.getFileName() + "; name it like the other clients' files, or move it away"));
+    }
+    return doubts;
   }
 
   private static boolean hasContent(Path file) {
     return file.toFile().length() > 0;
   }
 
-  private static boolean containsEvents(Path file) {
+  private static boolean begins(Path file, Predicate<String> test) {
     try (HistoryInput in = HistoryInput.open(file)) {
-      return HistoryFormat.containsEvent(new String(in.readNBytes(BEGINNING_BYTES), UTF_8));
+      return test.test(new String(in.readNBytes(BEGINNING_BYTES), UTF_8));
     } catch (IOException unused) {
       return false;
     }
@@ -133,6 +160,9 @@ public final class HistoryFolder {
       LineInput objects = new LineInput(in);
       while (objects.nextObject(file)) {
         all.add(JsonReader.parse(objects.bytes(), 0, objects.length()));
+      }
+      if (objects.isCutOff() || in.isCutOff()) {
+        throw new HistoryFormatException(file, "the file is truncated", "copy it again");
       }
     } catch (SyntaxException e) {
       throw new HistoryFormatException(file, e.problem(), "expected JSON objects");

@@ -49,6 +49,8 @@ public enum HistoryFormat {
   private static final Pattern INVOCATION =
       Pattern.compile("\"\\s*:\\s*\" ?:?invoke\\b", Pattern.CASE_INSENSITIVE);
 
+  private static final Pattern CLIENT = Pattern.compile("\"(?i:client|process|input|op|f\")");
+
   private static final Pattern EDN_VALUE =
       Pattern.compile("[;(\\[#]|\\{\\s*(:|\"[^\"]*\"\\s*[^:\\s])");
 
@@ -116,5 +118,17 @@ public enum HistoryFormat {
   /** Returns whether the JSON or EDN {@code text} contains an event or an operation record. */
   static boolean containsEvent(String text) {
     return EVENT.matcher(text).find() || OPERATION.matcher(text).find();
+  }
+
+  /**
+   * Returns whether the JSON or EDN {@code text} contains a client's invocation or an operation
+   * record.
+   */
+  static boolean containsCall(String text) {
+    return EVENT
+            .matcher(text)
+            .results()
+            .anyMatch(event -> event.group("type").equalsIgnoreCase("invoke"))
+        || (OPERATION.matcher(text).find() && CLIENT.matcher(text).find());
   }
 }

@@ -137,6 +137,12 @@ public final class HistoryInput extends FilterInputStream {
     }
   }
 
+  @Override
+  public int read(byte[] into, int start, int length) throws IOException {
+    ReadDeadline.check();
+    return super.read(into, start, length);
+  }
+
   static boolean isGzipped(Path file) throws IOException {
     try (InputStream in = new BufferedInputStream(bytes(file))) {
       return firstTwo(in) == GZIP_MAGIC;

@@ -15,8 +15,7 @@ public final class HistoryTooLargeException extends IOException {
         file
             + " does not fit in the "
             + (Runtime.getRuntime().maxMemory() >> MEGABYTE_BITS)
-            + " MB heap; raise it (for example -Xmx8g), or convert the history to NDJSON, which is"
-            + " checked one key at a time when it is too large for memory",
+            + " MB heap",
         cause);
   }
 }

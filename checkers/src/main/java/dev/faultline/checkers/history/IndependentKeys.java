@@ -108,11 +108,10 @@ final class IndependentKeys {
 
   /** Converts a JSON key to its string form, or to null if it is JSON null. */
   static @Nullable String name(Json key) {
-    return switch (key) {
-      case Json.Null() -> null;
-      case Json.Text(String text) -> text;
-      default -> JsonWriter.toString(key);
-    };
+    if (key instanceof Json.Text(String text)) {
+      return text;
+    }
+    return key instanceof Json.Null ? null : JsonWriter.toString(key);
   }
 
   /** Splits a value into its key and its plain value. The key is JSON null if none is embedded. */

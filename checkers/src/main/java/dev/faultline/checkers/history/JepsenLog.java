@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
  * 2022-07-28 07:53:02,859{GMT}  INFO  [jepsen worker 2] jepsen.util: 2  :invoke  :cas  [2 4]
  * 2026-01-02 10:00:00,081{GMT}  INFO  [jepsen worker 2] jepsen.print: 2  :invoke  :cas  [2 4]
  * 2  :invoke  :cas  [2 4]
+ *    7  2 invoke cas [2 4]
  * }</pre>
  *
  * <p>The first layout is interpreted as Porcupine does: a compare-and-set that failed without an
@@ -42,10 +43,27 @@ final class JepsenLog {
   private static final Pattern LOGGED =
       Pattern.compile(".*?\\bjepsen\\.(util|print):?\\s+(?<old>- )?\\s*" + OPERATION);
 
-  private static final Pattern LISTED = Pattern.compile(OPERATION);
+  private static final String TYPE = "(invoke|ok|fail|info)";
+
+  /** Matches a line of a listing, which may be numbered, and may lack colons or the value. */
+  private static final Pattern LISTED =
+      Pattern.compile(
+          "\\s*(\\d+[:.]?\\s+)??(?<process>\\S+)\\s+(:(?!nemesis\\s)|(?="
+              + TYPE
+              + "\\s))"
+              + "(?<type>\\S+)\\s+:?(?<f>\\S+)\\s*(?<value>.*)");
 
   private static final Pattern LISTED_FIRST =
-      Pattern.compile("\\S+\\t:(invoke|ok|fail|info)\\t\\S+\\t.*", Pattern.DOTALL);
+      Pattern.compile(
+          "(\\S+\\t:"
+              + TYPE
+              + "\\t\\S+\\t|\\s*(\\d+[:.]?\\s+)?(\\d+[ \\t]+:?invoke|:?nemesis[ \\t]+:?info)[ \\t]).*",
+          Pattern.DOTALL);
+
+  /** Finds a client's operation in a line of any layout. */
+  private static final Pattern ANY_OPERATION =
+      Pattern.compile(
+          "(^|\\s)\\d+\\s+(:" + TYPE + "\\s+:|" + TYPE + "\\s+(read|write|cas|txn)\\b)");
 
   /** Matches the first line of a log, which need not be an operation. */
   private static final Pattern LOGGED_FIRST =
@@ -108,13 +126,25 @@ final class JepsenLog {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput lines = new LineInput(in);
       boolean listed = false;
+      boolean truncated = false;
       // Skip a truncated last line, because its value may be incomplete.
       while (lines.next() && (lines.isTerminated() || !in.isCutOff())) {
         String line = plain(lines.text().stripTrailing());
         listed |= events.isEmpty() && LISTED_FIRST.matcher(line).matches();
         Matcher matcher = (listed ? LISTED : LOGGED).matcher(line);
-        if (matcher.matches()) {
+        if (matcher.matches() && !lacksResult(matcher)) {
           add(matcher, listed, lines);
+        } else if (ANY_OPERATION.matcher(line).find() || matcher.matches()) {
+          if (lines.isTerminated()) {
+            events
+                .doubts()
+                .unchecked(
+                    "line "
+                        + lines.line()
+                        + ", an operation that is incomplete or has another layout");
+          } else {
+            truncated = true;
+          }
         }
       }
       if (events.isEmpty()) {
@@ -124,8 +154,15 @@ final class JepsenLog {
             "the log contains no operations",
             "expected INFO  jepsen.util - 0 :invoke :read nil");
       }
-      return events.build(file, in.isCutOff(), order);
+      return events.build(file, truncated || in.isCutOff(), order);
     }
+  }
+
+  private static boolean lacksResult(Matcher line) {
+    return line.group("value").isEmpty()
+        && line.group("type").equals("ok")
+        && List.of("read", "txn", "dequeue", "pop", "drain")
+            .contains(Synonyms.usual(line.group("f")));
   }
 
   private static String plain(String text) {
@@ -170,6 +207,19 @@ final class JepsenLog {
         .forEach(mistake -> mistakes.putIfAbsent("value", within(line, matcher, mistake)));
     int column = matcher.start("process") + 1;
     events.add(map, edn.hasTag(EdnEvents.TUPLE), mistakes, line.line(), column);
+    if (List.of("invoke", "ok").contains(matcher.group("type"))
+        && !matcher.group("process").endsWith(HistoryLines.NEMESIS)
+        && hasMore(edn)) {
+      events.doubts().unchecked("the text after the value in line " + line.line());
+    }
+  }
+
+  private static boolean hasMore(EdnReader edn) throws IOException {
+    try {
+      return edn.next() != null;
+    } catch (SyntaxException unused) {
+      return true;
+    }
   }
 
   /** Converts the position of a syntax error in the value to a position in the file. */

@@ -53,7 +53,7 @@ final class KafkaToolOutput {
 
   static @Nullable InputStream in(Path file, String beginning, InputStream text)
       throws IOException {
-    if (!EVENT.matcher(beginning).find()) {
+    if (!beginning.contains("\"name\"") || !EVENT.matcher(beginning).find()) {
       return null;
     }
     try (text) {
@@ -73,9 +73,10 @@ final class KafkaToolOutput {
   /** Reads the JSON lines, and skips any log lines between them. */
   private void read(LineInput lines) throws IOException {
     while (lines.next()) {
-      if (lines.length() > 0 && lines.bytes()[0] == '{') {
+      int start = eventStart(lines);
+      if (start >= 0) {
         try {
-          take(JsonReader.parse(lines.bytes(), 0, lines.length()), lines);
+          take(JsonReader.parse(lines.bytes(), start, lines.length()), lines);
         } catch (SyntaxException e) {
           if (lines.isTerminated()) { // An unterminated line means that the writer was killed.
             throw lines.malformed(
@@ -85,6 +86,22 @@ final class KafkaToolOutput {
       }
     }
     endPoll();
+  }
+
+  /** Returns the position of the event in a line, where log output may precede it, or -1. */
+  private static int eventStart(LineInput line) {
+    for (int i = 0; i < line.length(); i++) {
+      if (line.bytes()[i] == '{'
+          && (i == 0
+              || EVENT
+                  .matcher(
+                      new String(
+                          line.bytes(), i, Math.min(line.length() - i, BEGINNING_BYTES), UTF_8))
+                  .lookingAt())) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   private void take(Json event, LineInput line) throws IOException {

@@ -19,6 +19,15 @@ public final class LineInput {
 
   private static final int END = -1;
 
+  /** The bytes that affect the nesting or the position: delimiters and UTF-8 continuation bytes. */
+  private static final boolean[] SIGNIFICANT = new boolean[256];
+
+  static {
+    for (int c = 0; c < SIGNIFICANT.length; c++) {
+      SIGNIFICANT[c] = "{}[]\"\\\n".indexOf(c) >= 0 || (c & 0xc0) == 0x80;
+    }
+  }
+
   /** The limit for one event, which leaves room to parse it in a heap of 512 MB. */
   private static final int MAX_EVENT_MEGABYTES = 64;
 
@@ -120,25 +129,40 @@ public final class LineInput {
 
   /** Reads the rest of an object after its opening brace. Returns false if the input ends first. */
   private boolean isWhole() throws IOException {
-    length = 0;
-    int depth = 0;
-    boolean text = false;
+    piece[0] = '{';
+    length = 1;
+    int depth = 1;
+    boolean inString = false;
     boolean escaped = false;
-    for (int c = '{'; c != END; c = read()) {
-      makeRoom(1);
-      piece[length++] = (byte) c;
-      if (text) {
-        text = escaped || c != '"';
-        escaped = !escaped && c == '\\';
-      } else {
-        text = c == '"';
-        depth += c == '{' || c == '[' ? 1 : c == '}' || c == ']' ? -1 : 0;
-        if (depth == 0) {
-          return true;
+    while (depth > 0 && (position < filled || fill())) {
+      byte[] bytes = buffer;
+      int end = position;
+      int columnOffset = column - position;
+      for (int limit = filled; end < limit && depth > 0; end++) {
+        byte c = bytes[end];
+        if (!SIGNIFICANT[c & 0xff]) {
+          escaped = false;
+          continue;
         }
+        if (c == '"') {
+          inString = escaped || !inString;
+        } else if (c == '\n') {
+          line++;
+          columnOffset = -end - 1;
+        } else if (c < 0) {
+          columnOffset--;
+        } else if (!inString && c != '\\') {
+          depth += c == '{' || c == '[' ? 1 : -1;
+        }
+        escaped = c == '\\' && inString && !escaped;
       }
+      column = columnOffset + end;
+      makeRoom(end - position);
+      System.arraycopy(bytes, position, piece, length, end - position);
+      length += end - position;
+      position = end;
     }
-    return false;
+    return depth == 0;
   }
 
   public byte[] bytes() {
@@ -236,6 +260,7 @@ public final class LineInput {
   }
 
   private boolean fill() throws IOException {
+    ReadDeadline.check();
     filled = in.read(buffer);
     position = 0;
     return filled > 0;

@@ -22,17 +22,20 @@ final class LoggedEvents extends GeneratedTextStream {
   /** Matches the start of EDN that begins with a comment or a tag. */
   private static final Pattern EDN = Pattern.compile("\\s*[;#(]");
 
+  private final Path file;
   private final LineInput lines;
 
   private LoggedEvents(Path file, InputStream text) {
     super(text);
+    this.file = file;
     this.lines = new LineInput(file, text);
   }
 
   static @Nullable InputStream in(Path file, String beginning, InputStream text) {
     // Jepsen's log has its own format, and quotes events in its analysis.
     boolean isLog =
-        !HistoryFormat.DATA.matcher(beginning).lookingAt()
+        beginning.indexOf('{') >= 0
+            && !HistoryFormat.DATA.matcher(beginning).lookingAt()
             && !EDN.matcher(beginning).lookingAt()
             && !beginning.contains("jepsen.")
             && !beginning.contains("\t:invoke\t")
@@ -91,6 +94,14 @@ final class LoggedEvents extends GeneratedTextStream {
       return "\n";
     }
     String event = line.substring(start, objectEnd(line, start));
+    if (eventStart(line.substring(start + event.length())) >= 0) {
+      throw lines.malformed(
+          file,
+          1,
+          start + event.length() + 1,
+          "the line has several events",
+          "put each on its own line");
+    }
     // The padding preserves columns. A truncated event is recognized only at the start of a line.
     return lines.isTerminated() ? " ".repeat(start) + event + "\n" : event;
   }

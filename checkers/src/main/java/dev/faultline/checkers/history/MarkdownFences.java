@@ -26,6 +26,9 @@ final class MarkdownFences extends GeneratedTextStream {
   }
 
   static @Nullable InputStream in(Path file, String beginning, InputStream text) {
+    if (!beginning.contains("```") && !beginning.contains("~~~")) {
+      return null;
+    }
     Matcher fences = FENCE.matcher(beginning);
     int open = -1;
     while (fences.find()) {

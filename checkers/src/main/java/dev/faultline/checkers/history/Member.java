@@ -52,6 +52,8 @@ public enum Member {
   SUCCESS(
       "success succeeded ok applied swapped committed acquired updated changed done granted accepted"
           + " exchanged"),
+  /** Whether the outcome is unknown, as after a timeout: {@code true} or {@code false}. */
+  UNKNOWN("unknown indeterminate timedout timeout"),
   /** The expected value of a compare-and-set. */
   OLD("old oldvalue from expected expect compare prev"),
   /** The new value of a compare-and-set. */
@@ -141,7 +143,13 @@ public enum Member {
   }
 
   private static String plain(String name) {
-    return name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+    StringBuilder plain = new StringBuilder();
+    for (char c : name.toLowerCase(Locale.ROOT).toCharArray()) {
+      if ((c >= 'a' && c <= 'z') || (c >= '0' && c <= '9')) {
+        plain.append(c);
+      }
+    }
+    return plain.toString();
   }
 
   /** Returns whether {@code value} is valid for a member with this meaning. */
@@ -150,7 +158,7 @@ public enum Member {
       case TYPE -> value instanceof Json.Text(String word) && EventType.named(word) != null;
       case F -> value instanceof Json.Text;
       case PROCESS, KEY, NODE -> value instanceof Json.Text || value instanceof Json.Int;
-      case SUCCESS -> value instanceof Json.Bool;
+      case SUCCESS, UNKNOWN -> value instanceof Json.Bool;
       case TIME, CALL, RETURN -> TimeScale.nanos(value, false).isPresent();
       default -> true;
     };

@@ -7,14 +7,13 @@ import dev.faultline.checkers.json.SyntaxException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.PriorityQueue;
+import java.util.OptionalLong;
 
 /**
  * Reads histories that have one record per operation, with its call and return times, as in
@@ -35,33 +34,41 @@ final class OperationRecords {
   /** The invocation and completion of an operation, before their process and times are assigned. */
   record Outcome(Event invocation, Event completion) {}
 
-  /** An operation with its raw timestamps and its position in the file. */
-  private record Operation(
-      String client, Json call, Json end, Outcome outcome, long line, int column) {
-
-    PlacedEvent placed(Event event, int process, long nanos) {
-      return new PlacedEvent(event.withProcess(process).at(nanos), line, column);
-    }
-  }
-
-  private record Timed(Operation operation, long call, long end) {}
-
-  /** One of a client's processes, and the time at which its current operation ends. */
-  private record Lane(int process, long busyUntil) {}
+  private static final Member[] IN_COMPLETION = {
+    Member.SUCCESS, Member.UNKNOWN, Member.ERROR, Member.META
+  };
+  private static final Json PROCESS = Json.of(0);
+  private static final Json INVOKE = Json.of("invoke");
+  private static final Json OK = Json.of("ok");
 
   /** Functions that take no argument, so that a single value in their record is the result. */
   private static final List<String> ASKING = List.of("read", "dequeue", "pop", "drain", "generate");
 
-  private static final List<String> IN_BOTH = List.of("f", "key", "old", "new");
-
-  private final List<Operation> operations = new ArrayList<>();
+  private final OperationTimeline timeline = new OperationTimeline();
+  private final JsonReader json = new JsonReader();
+  private final Map<String, Operation> functions = new HashMap<>();
   private final EventMembers names;
+  private final LayoutCache layouts;
   private final EventMaker maker;
-  private boolean fractions;
+  private final EtcdRecord etcd;
 
-  private OperationRecords(Map<String, Member> memberMapping) {
+  /** Whether any time has a fraction, in which case integers are seconds too. */
+  private final boolean fractions;
+
+  /** A function's name in lower case, and whether it is among {@link #ASKING}. */
+  private record Operation(Json.Text f, boolean asks) {
+    static Operation named(String name) {
+      String f = name.toLowerCase(Locale.ROOT);
+      return new Operation(new Json.Text(f), ASKING.contains(Synonyms.usual(f)));
+    }
+  }
+
+  private OperationRecords(Map<String, Member> memberMapping, boolean fractions) {
+    this.fractions = fractions;
     names = new EventMembers(memberMapping);
-    maker = new EventMaker(Map.of(), IndependentKeys::name, EventWords::plain, true);
+    layouts = new LayoutCache(this::resolve);
+    maker = new EventMaker(memberMapping, IndependentKeys::name, EventWords::plain, true);
+    etcd = new EtcdRecord(maker.doubts(), name -> memberMapping.get(name) == Member.NOTHING);
   }
 
   /**
@@ -69,68 +76,114 @@ final class OperationRecords {
    * record.
    */
   static Optional<History> read(Path file, Map<String, Member> memberMapping) throws IOException {
+    return new OperationRecords(memberMapping, false).readAll(file, memberMapping);
+  }
+
+  private Optional<History> readAll(Path file, Map<String, Member> memberMapping)
+      throws IOException {
     try (HistoryInput in = HistoryReader.open(file)) {
       LineInput objects = new LineInput(in);
-      OperationRecords records = new OperationRecords(memberMapping);
       boolean found = objects.nextObject(file);
-      if (!found || !records.isRecord(objects)) {
+      if (!found || !isRecord(objects)) {
         return Optional.empty();
       }
       for (; found; found = objects.nextObject(file)) {
         try {
-          Json.Obj record = (Json.Obj) JsonReader.parse(objects.bytes(), 0, objects.length());
-          records.add(record, objects.line(), objects.column());
+          if (!add(layouts.resolve(parse(objects)))) {
+            return new OperationRecords(memberMapping, true).readAll(file, memberMapping);
+          }
         } catch (SyntaxException e) {
           throw objects.malformed(file, e, "each event must be a JSON object");
         } catch (IllegalHistoryException e) {
           throw objects.malformed(file, 1, 1, e.problem(), e.remedy());
         }
       }
-      return Optional.of(
-          HistoryImport.ofJson(
-              file,
-              records.events(file),
-              objects.isCutOff() || in.isCutOff(),
-              Map.of(),
-              records.maker.doubt().orElse(null),
-              Optional.of(EventOrder.TIME)));
+      return Optional.of(history(file, objects.isCutOff() || in.isCutOff()));
     }
+  }
+
+  private History history(Path file, boolean truncated) throws HistoryFormatException {
+    if (truncated) {
+      maker.doubts().add(Doubts.TRUNCATED);
+    }
+    Doubt doubt = maker.doubt().orElse(null);
+    HistoryBuilder builder = new HistoryBuilder();
+    timeline.forEachEvent(builder::append);
+    History history = builder.build(truncated, null, Map.of(), doubt);
+    if (!IndependentKeys.areIn(history)) {
+      return history;
+    }
+    List<PlacedEvent> events = new ArrayList<>();
+    timeline.forEachEvent(event -> events.add(new PlacedEvent(event, 1, 1)));
+    return HistoryImport.ofJson(
+        file, events, truncated, Map.of(), doubt, Optional.of(EventOrder.FILE));
+  }
+
+  private Map<String, Json> parse(LineInput object) {
+    json.reset(object.bytes(), 0, object.length());
+    return json.readMembers();
   }
 
   private boolean isRecord(LineInput object) {
     try {
-      Json.Obj first = (Json.Obj) JsonReader.parse(object.bytes(), 0, object.length());
-      Map<String, Json> members = names.understood(first.members());
-      return members.containsKey("call")
-          && !Member.TYPE.canBe(members.getOrDefault("type", Json.NULL));
+      EventFields members = names.understood(parse(object), true);
+      return members.has(Member.CALL) && !Member.TYPE.canBe(members.get(Member.TYPE));
     } catch (SyntaxException unused) {
       return false; // The event parser will report the error.
     }
   }
 
-  private void add(Json.Obj record, long line, int column) {
-    Map<String, Json> given = new LinkedHashMap<>(record.members());
+  private EventFields resolve(Map<String, Json> record) {
+    Map<String, Json> given = new LinkedHashMap<>(record);
     Json input = remove(given, "input");
     Json output = remove(given, "output");
-    boolean isEtcds = EtcdRecord.isRequest(input);
-    if (!isEtcds) {
+    if (!EtcdRecord.isRequest(input)) {
       unite(given, input, output);
+      return names.understood(given, true);
     }
-    Map<String, Json> members = names.understood(given);
-    Json call = members.get("call");
-    if (call == null) {
+    EventFields members = names.understood(given, true);
+    members.put(Member.VALUE, input);
+    members.put(Member.ANSWER, output);
+    return members;
+  }
+
+  /**
+   * Adds a record. Returns false if its times show that the file must be read with {@link
+   * #fractions}.
+   */
+  private boolean add(EventFields members) {
+    Json called = members.find(Member.CALL);
+    if (called == null) {
       throw malformed("the operation has no Call", "give the time of its invocation");
     }
-    Json reported = members.getOrDefault("return", Json.NULL);
-    fractions |= call instanceof Json.Real || reported instanceof Json.Real;
-    String client = IndependentKeys.name(members.getOrDefault("process", Json.of(0)));
-    Optional<Outcome> outcome =
-        isEtcds
-            ? EtcdRecord.outcome((Json.Obj) input, output)
-            : Optional.of(outcome(members, names.unread()));
-    outcome.ifPresent(both ->
-        operations.add(
-            new Operation(client == null ? "0" : client, call, reported, both, line, column)));
+    Json returned = members.get(Member.RETURN);
+    if (!fractions && (hasFraction(called) || hasFraction(returned))) {
+      return false;
+    }
+    long call = nanos("Call", called);
+    boolean isPending =
+        returned instanceof Json.Null
+            || (returned instanceof Json.Int(long time)
+                && (time == Long.MAX_VALUE || ((time == -1 || time == 0) && call > time)));
+    long end = isPending ? OperationTimeline.NEVER : nanos("Return", returned);
+    if (end < call) {
+      throw malformed(
+          "the operation returned at " + end + ", before its call at " + call,
+          "take both times from one monotonic clock");
+    }
+    Json input = members.get(Member.VALUE);
+    Outcome outcome =
+        EtcdRecord.isRequest(input)
+            ? etcd.outcome(input, members.get(Member.ANSWER))
+            : outcome(members);
+    if (outcome != null) {
+      timeline.add(members.get(Member.PROCESS), call, end, outcome);
+    }
+    return true;
+  }
+
+  private static boolean hasFraction(Json time) {
+    return time instanceof Json.Real || time instanceof Json.Decimal;
   }
 
   private static Json remove(Map<String, Json> members, String name) {
@@ -160,113 +213,71 @@ final class OperationRecords {
     }
   }
 
-  private Timed timed(Operation operation) {
-    long call = nanos("Call", operation.call());
-    Json returned = operation.end();
-    boolean isPending =
-        returned instanceof Json.Null
-            || (returned.equals(Json.of(-1)) && call >= 0)
-            || (returned.equals(Json.of(0)) && call > 0);
-    long end = isPending ? Long.MAX_VALUE : nanos("Return", returned);
-    if (end < call) {
-      throw malformed(
-          "the operation returned at " + end + ", before its call at " + call,
-          "take both times from one monotonic clock");
-    }
-    return new Timed(operation, call, end);
-  }
-
   private long nanos(String member, Json time) {
-    return TimeScale.nanos(time, fractions)
-        .orElseThrow(() ->
-            malformed(
-                member + " is " + JsonWriter.toString(time),
-                "it must be a time, such as an integer"));
-  }
-
-  private List<PlacedEvent> events(Path file) throws HistoryFormatException {
-    List<Timed> inTime = new ArrayList<>();
-    for (Operation operation : operations) {
-      try {
-        inTime.add(timed(operation));
-      } catch (SyntaxException e) {
-        throw new HistoryFormatException(
-            file, operation.line(), operation.column(), e.problem(), e.remedyOr(""));
-      }
+    OptionalLong nanos = TimeScale.nanos(time, fractions);
+    if (nanos.isEmpty()) {
+      throw malformed(
+          member + " is " + JsonWriter.toString(time), "it must be a time, such as an integer");
     }
-    inTime.sort(Comparator.comparingLong(Timed::call));
-    long first = inTime.isEmpty() ? 0 : Math.min(0, inTime.getFirst().call());
-    Map<String, PriorityQueue<Lane>> lanes = new HashMap<>();
-    ProcessNames processes = new ProcessNames();
-    for (Timed each : inTime) {
-      // Reserve the clients' own numbers before assigning additional processes.
-      int unused = processes.number(each.operation().client());
-    }
-    List<PlacedEvent> events = new ArrayList<>();
-    for (Timed each : inTime) {
-      Operation operation = each.operation();
-      PriorityQueue<Lane> own =
-          lanes.computeIfAbsent(
-              operation.client(),
-              unused -> new PriorityQueue<>(Comparator.comparingLong(Lane::busyUntil)));
-      Lane free = own.peek();
-      int process =
-          free == null || free.busyUntil() >= each.call()
-              ? processes.number(operation.client() + "-".repeat(own.size()))
-              : own.remove().process();
-      Event completion = operation.outcome().completion();
-      events.add(operation.placed(operation.outcome().invocation(), process, each.call() - first));
-      if (each.end() != Long.MAX_VALUE) {
-        events.add(operation.placed(completion, process, each.end() - first));
-      }
-      boolean isOver = completion.type() != EventType.INFO;
-      own.add(new Lane(process, isOver ? each.end() : Long.MAX_VALUE));
-    }
-    return events;
+    return nanos.getAsLong();
   }
 
   /**
    * Splits a record into an invocation and a completion, and parses them like events of any foreign
    * format.
    */
-  private Outcome outcome(Map<String, Json> members, Map<String, Json> unread) {
-    if (!(members.get("f") instanceof Json.Text(String reported))) {
+  private Outcome outcome(EventFields members) {
+    if (!(members.get(Member.F) instanceof Json.Text(String reported))) {
       throw malformed(
           "the input does not name an operation",
           "expected an input such as {\"op\":\"write\",\"key\":\"x\",\"value\":3}");
     }
-    String f = reported.toLowerCase(Locale.ROOT);
-    boolean asks = ASKING.contains(Synonyms.usual(f));
-    Json value = members.getOrDefault("value", Json.NULL);
-    Json answer = members.getOrDefault("answer", Json.NULL);
-    Map<String, Json> invoked = new LinkedHashMap<>(unread);
-    IN_BOTH.forEach(name -> invoked.put(name, members.getOrDefault(name, Json.NULL)));
-    invoked.put("f", Json.of(f));
-    invoked.put("process", Json.of(0));
-    Map<String, Json> completed = new LinkedHashMap<>(invoked);
-    invoked.put("type", Json.of("invoke"));
-    boolean isAnswer = asks && !members.containsKey("answer");
-    boolean isNothing = asks && (members.containsKey("key") || value.equals(Json.of("")));
-    invoked.put("value", isAnswer || isNothing ? Json.NULL : value);
-    completed.put("type", Json.of("ok"));
-    completed.put("value", isAnswer ? value : invoked.getOrDefault("value", Json.NULL));
-    if (!isAnswer) {
-      completed.put("answer", answer);
+    Operation operation = functions.computeIfAbsent(reported, Operation::named);
+    boolean asks = operation.asks();
+    Json value = members.get(Member.VALUE);
+    boolean isAnswer = asks && !members.has(Member.ANSWER);
+    boolean isNothing = asks && (members.has(Member.KEY) || value.equals(Json.of("")));
+    Json argument = isAnswer || isNothing ? Json.NULL : value;
+    EventFields invoked = event(members, operation.f(), INVOKE, argument);
+    EventFields completed = event(members, operation.f(), OK, isAnswer ? value : argument);
+    completed.put(Member.ANSWER, isAnswer ? null : members.get(Member.ANSWER));
+    for (Member member : IN_COMPLETION) {
+      completed.put(member, members.find(member));
     }
-    completed.put("success", members.getOrDefault("success", Json.NULL));
-    completed.put("error", members.getOrDefault("error", Json.NULL));
     Event invocation = maker.make(invoked);
     Event completion = maker.make(completed);
     if (completion.value() instanceof Json.Null && !asks) {
       completion = completion.withValue(invocation.value());
     }
-    boolean refused = f.equals("cas") && completion.value().equals(Json.of(false));
+    // After a timeout, false is only the zero value of the result.
+    OperationError error = completion.error();
+    boolean refused =
+        invocation.f().equals("cas")
+            && completion.value().equals(Json.of(false))
+            && (completion.type() == EventType.OK
+                || (error != null && error.code().equals(OperationError.COMPARE_FAILED)));
     return new Outcome(
         invocation,
         refused
             ? invocation.fail(
                 new OperationError(OperationError.COMPARE_FAILED, "another value was there", true))
             : completion);
+  }
+
+  private static EventFields event(EventFields record, Json.Text f, Json type, Json value) {
+    EventFields event =
+        new EventFields(
+            record.unread().isEmpty() ? record.unread() : new LinkedHashMap<>(record.unread()));
+    event.put(Member.PROCESS, PROCESS);
+    event.put(Member.TYPE, type);
+    event.put(Member.F, f);
+    event.put(Member.KEY, record.find(Member.KEY));
+    event.put(Member.VALUE, value);
+    if (EventMembers.hasOldAndNew(f.value())) {
+      event.put(Member.OLD, record.get(Member.OLD));
+      event.put(Member.NEW, record.get(Member.NEW));
+    }
+    return event;
   }
 
   private static SyntaxException malformed(String problem, String remedy) {

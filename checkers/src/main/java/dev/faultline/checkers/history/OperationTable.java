@@ -90,6 +90,9 @@ final class OperationTable extends GeneratedTextStream {
   }
 
   private static @Nullable Header header(String line) {
+    if (line.startsWith("{")) {
+      return null;
+    }
     for (char delimiter : DELIMITERS) {
       List<Cell> cells = cells(line, delimiter);
       List<String> names =

@@ -1,17 +1,18 @@
 package dev.faultline.checkers.history;
 
 import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the text format of Plume, PolySI, IsoVista and AWDIT. Each line is one read or write of a
@@ -29,25 +30,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class PlumeHistory {
 
-  private static final String NUMBER = "\\s*(-?\\d{1,20})\\s*";
-
-  private static final Pattern OPERATION =
-      Pattern.compile(
-          "\\s*([rw])\\(" + String.join(",", NUMBER, NUMBER, NUMBER, NUMBER) + "\\)\\s*");
-
   private static final Pattern BEGINNING = Pattern.compile("\\s*[rw]\\(\\s*-?\\d+\\s*,");
 
   private static final Json READ = Json.of("r");
   private static final Json WRITE = Json.of("w");
   private static final Json INITIAL_VALUE = Json.of(0);
   private static final Json ABORTED_ID = Json.of(-1);
-  private static final int MAX_DIGITS_OF_LONG = 18;
 
   private static final OperationError ABORTED =
       new OperationError("aborted", "the transaction was aborted", true);
 
-  private record Operation(boolean writes, Json key, Json value) {
+  /** A register, with the step that all reads without a result share. */
+  private static final class Key {
+    final Json name;
+    final Json emptyRead;
 
+    /** Whether a committed transaction writes 0 to it. */
+    boolean isReset;
+
+    Key(Json name) {
+      this.name = name;
+      emptyRead = step(READ, name, Json.NULL);
+    }
+  }
+
+  private record Operation(boolean writes, Key key, Json value) {
     boolean writesInitialValue() {
       return writes && value.equals(INITIAL_VALUE);
     }
@@ -55,11 +62,13 @@ final class PlumeHistory {
 
   private record Transaction(int process, boolean committed, List<Operation> operations) {}
 
-  private final List<Transaction> transactions = new ArrayList<>();
-  private final Map<List<Json>, Transaction> bySessionAndId = new HashMap<>();
-  private final Map<Json, Integer> processes = new HashMap<>();
+  private record Session(int process, Map<Json, Transaction> byId) {}
+
+  private final Deque<Transaction> transactions = new ArrayDeque<>();
+  private final Map<Json, Session> sessions = new HashMap<>();
   private final Map<Integer, String> processNames = new HashMap<>();
-  private final Map<Json, Json> keys = new HashMap<>();
+  private final Map<Json, Key> keys = new HashMap<>();
+  private boolean writesZero;
 
   private PlumeHistory() {}
 
@@ -73,10 +82,10 @@ final class PlumeHistory {
     try (HistoryInput in = HistoryInput.open(file)) {
       LineInput lines = new LineInput(in);
       boolean truncated = false;
+      PlumeLine line = new PlumeLine();
       while (lines.next()) {
-        Matcher operation = OPERATION.matcher(lines.text());
-        if (operation.matches()) {
-          reader.add(operation);
+        if (line.parse(lines.bytes(), lines.length())) {
+          reader.add(line);
         } else if (isIncomplete(lines) && !reader.transactions.isEmpty()) {
           truncated = true;
         } else if (!lines.isBlank()) {
@@ -96,94 +105,93 @@ final class PlumeHistory {
     return !line.isTerminated() && !line.isBlank() && line.text().indexOf(')') < 0;
   }
 
-  private void add(Matcher line) {
-    Json key = keys.computeIfAbsent(number(line.group(2)), first -> first);
-    Operation operation = new Operation(line.group(1).equals("w"), key, number(line.group(3)));
-    Json session = number(line.group(4));
-    Json id = number(line.group(5));
-    int process = process(session, line.group(4));
-    if (!id.equals(ABORTED_ID)) {
-      bySessionAndId
-          .computeIfAbsent(List.of(session, id), unused -> begin(process))
-          .operations()
-          .add(operation);
-    } else if (operation.writes()) {
-      transactions.add(new Transaction(process, false, List.of(operation)));
+  private void add(PlumeLine line) {
+    Operation operation =
+        new Operation(line.writes(), keys.computeIfAbsent(line.key(), Key::new), line.value());
+    writesZero |= operation.writesInitialValue();
+    Session session = sessions.get(line.session());
+    if (session == null) {
+      session = new Session(sessions.size(), new HashMap<>());
+      sessions.put(line.session(), session);
+      processNames.put(session.process(), "session " + JsonWriter.toString(line.session()));
     }
-  }
-
-  private static Json number(String digits) {
-    return digits.length() <= MAX_DIGITS_OF_LONG
-        ? Json.of(Long.parseLong(digits))
-        : Json.decimal(digits);
-  }
-
-  private int process(Json session, String digits) {
-    int process = processes.computeIfAbsent(session, unused -> processes.size());
-    processNames.computeIfAbsent(process, unused -> "session " + digits);
-    return process;
-  }
-
-  private Transaction begin(int process) {
-    Transaction transaction = new Transaction(process, true, new ArrayList<>());
-    transactions.add(transaction);
-    return transaction;
+    if (line.transaction().equals(ABORTED_ID)) {
+      if (operation.writes()) {
+        transactions.add(new Transaction(session.process(), false, List.of(operation)));
+      }
+      return;
+    }
+    Transaction transaction = session.byId().get(line.transaction());
+    if (transaction == null) {
+      transaction = new Transaction(session.process(), true, new ArrayList<>());
+      session.byId().put(line.transaction(), transaction);
+      transactions.add(transaction);
+    }
+    transaction.operations().add(operation);
   }
 
   private History history(boolean truncated) {
-    bySessionAndId.clear();
+    sessions.clear();
+    Doubts doubts = new Doubts();
+    if (truncated) {
+      doubts.add(Doubts.TRUNCATED);
+    }
+    if (writesZero) {
+      resolveZeros(doubts);
+    }
+    HistoryBuilder builder = new HistoryBuilder();
+    while (!transactions.isEmpty()) {
+      append(transactions.remove(), builder);
+    }
+    return builder
+        .withoutRealTimeOrder()
+        .build(truncated, null, processNames, doubts.strongest().orElse(null));
+  }
+
+  /**
+   * Drops the transactions that spell out the initial state, and marks the keys that others set to
+   * 0.
+   */
+  private void resolveZeros(Doubts doubts) {
     Set<Integer> started = new HashSet<>();
     transactions.removeIf(each ->
         each.committed()
             && started.add(each.process())
             && each.operations().stream().allMatch(Operation::writesInitialValue));
-    Set<Json> reset = new HashSet<>();
     for (Transaction each : transactions) {
       for (Operation operation : each.operations()) {
         if (each.committed() && operation.writesInitialValue()) {
-          reset.add(operation.key());
+          operation.key().isReset = true;
+          doubts.add(
+              new Doubt(
+                  "a transaction writes 0, which is also the initial value, so reads of 0 are ambiguous",
+                  false));
         }
       }
     }
-    HistoryBuilder builder = new HistoryBuilder();
-    for (Transaction each : transactions) {
-      Event invocation = Event.invoke(each.process(), "txn", null, value(each, null));
-      int unused = builder.append(invocation);
-      int unused2 =
-          builder.append(
-              each.committed() ? invocation.ok(value(each, reset)) : invocation.fail(ABORTED));
-    }
-    return builder
-        .withoutRealTimeOrder()
-        .build(truncated, null, processNames, doubt(truncated, reset));
   }
 
-  /**
-   * Returns the micro-operations of {@code transaction}.
-   *
-   * @param reset the keys to which some transaction writes 0, or null to omit the results of reads
-   */
-  private static Json value(Transaction transaction, @Nullable Set<Json> reset) {
-    List<Json> steps = new ArrayList<>(transaction.operations().size());
-    for (Operation each : transaction.operations()) {
-      boolean isNull =
-          !each.writes()
-              && (reset == null
-                  || (each.value().equals(INITIAL_VALUE) && !reset.contains(each.key())));
-      steps.add(
-          Json.array(each.writes() ? WRITE : READ, each.key(), isNull ? Json.NULL : each.value()));
+  private static void append(Transaction transaction, HistoryBuilder builder) {
+    Json[] requests = new Json[transaction.operations().size()];
+    Json[] results = new Json[requests.length];
+    for (int i = 0; i < requests.length; i++) {
+      Operation operation = transaction.operations().get(i);
+      Key key = operation.key();
+      requests[i] = operation.writes() ? step(WRITE, key.name, operation.value()) : key.emptyRead;
+      boolean hasResult =
+          !operation.writes() && (key.isReset || !operation.value().equals(INITIAL_VALUE));
+      results[i] = hasResult ? step(READ, key.name, operation.value()) : requests[i];
     }
-    return new Json.Array(steps);
+    Event invocation = Event.invoke(transaction.process(), "txn", null, Json.array(requests));
+    int unused = builder.append(invocation);
+    int unused2 =
+        builder.append(
+            transaction.committed()
+                ? invocation.ok(Json.array(results))
+                : invocation.fail(ABORTED));
   }
 
-  private static @Nullable Doubt doubt(boolean truncated, Set<Json> reset) {
-    if (truncated) {
-      return new Doubt("the file is truncated, so writes that were read may be missing", false);
-    }
-    return reset.isEmpty()
-        ? null
-        : new Doubt(
-            "a transaction writes 0, which is also the initial value, so reads of 0 are ambiguous",
-            false);
+  private static Json step(Json f, Json key, Json value) {
+    return new Json.Array(List.of(f, key, value));
   }
 }

@@ -2,7 +2,6 @@ package dev.faultline.checkers.history;
 
 import static dev.faultline.checkers.json.Members.elements;
 import static dev.faultline.checkers.json.Members.member;
-import static dev.faultline.checkers.json.Members.number;
 import static dev.faultline.checkers.json.Members.text;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -15,10 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +29,6 @@ final class PorcupinePage {
 
   private static final Pattern PAGE = Pattern.compile("(?i)\\s*<(!doctype\\s+html|html)\\b");
   private static final String DATA = "const data = ";
-
-  private record Timed(String client, long call, long end, OperationRecords.Outcome outcome) {}
 
   private PorcupinePage() {}
 
@@ -65,43 +59,21 @@ final class PorcupinePage {
       described.add(understood);
     }
     boolean ofTexts = described.stream().anyMatch(DescribedOperation::appends);
-    List<Timed> all = new ArrayList<>();
+    OperationTimeline timeline = new OperationTimeline();
     for (int i = 0; i < operations.size(); i++) {
-      all.add(
-          new Timed(
-              JsonWriter.toString(member(operations.get(i), "ClientId")),
-              time(operations.get(i), "Start"),
-              time(operations.get(i), "End"),
-              described.get(i).outcome(ofTexts)));
+      Json operation = operations.get(i);
+      long call = time(file, operation, "Start");
+      long end = time(file, operation, "End");
+      if (end < call) {
+        throw new HistoryFormatException(
+            file,
+            "an operation returned at " + end + ", before its call at " + call,
+            "take both times from one monotonic clock");
+      }
+      timeline.add(member(operation, "ClientId"), call, end, described.get(i).outcome(ofTexts));
     }
-    return lines(all);
-  }
-
-  /**
-   * Returns the events as NDJSON in timestamp order. Events with equal timestamps are treated as
-   * concurrent.
-   */
-  private static String lines(List<Timed> operations) {
-    operations.sort(Comparator.comparingLong(Timed::call));
-    Map<String, Long> busyUntil = new HashMap<>();
-    ProcessNames processes = new ProcessNames();
     List<Event> events = new ArrayList<>();
-    for (Timed each : operations) {
-      String process = each.client();
-      while (busyUntil.getOrDefault(process, Long.MIN_VALUE) >= each.call()) {
-        process += "-"; // A client with several operations in flight has a process for each.
-      }
-      boolean isOver = each.outcome().completion().type() != EventType.INFO;
-      busyUntil.put(process, isOver ? each.end() : Long.MAX_VALUE);
-      int number = processes.number(process);
-      events.add(each.outcome().invocation().withProcess(number).at(each.call()));
-      if (each.end() < Long.MAX_VALUE) {
-        events.add(each.outcome().completion().withProcess(number).at(each.end()));
-      }
-    }
-    events.sort(
-        Comparator.comparingLong(Event::timeNanos)
-            .thenComparing(event -> event.type() != EventType.INVOKE));
+    timeline.forEachEvent(events::add);
     StringBuilder lines = new StringBuilder();
     for (int i = 0; i < events.size(); i++) {
       HistoryLines.append(lines, i, events.get(i));
@@ -138,8 +110,14 @@ final class PorcupinePage {
    * Returns the originally recorded time. Newer pages also have a version that is adapted for
    * browsers.
    */
-  private static long time(Json operation, String name) {
+  private static long time(Path file, Json operation, String name) throws HistoryFormatException {
     String recorded = text(operation, "Original" + name);
-    return recorded.isEmpty() ? number(operation, name) : Long.parseLong(recorded);
+    try {
+      return Long.parseLong(
+          recorded.isEmpty() ? JsonWriter.toString(member(operation, name)) : recorded);
+    } catch (NumberFormatException unused) {
+      throw new HistoryFormatException(
+          file, "an operation has no integer " + name, "copy or generate the page again");
+    }
   }
 }

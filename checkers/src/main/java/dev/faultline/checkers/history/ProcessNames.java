@@ -75,4 +75,12 @@ final class ProcessNames {
     numbers.put(name, number);
     return number;
   }
+
+  /** Returns a new number for a process that has no name. */
+  int unnamed() {
+    while (!taken.add(next)) {
+      next++;
+    }
+    return next;
+  }
 }

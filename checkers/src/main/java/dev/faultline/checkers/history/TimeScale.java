@@ -88,9 +88,10 @@ record TimeScale(long origin, long nanos) {
    *     same way
    */
   static OptionalLong nanos(Json time, boolean fractions) {
+    if (time instanceof Json.Int(long number)) {
+      return OptionalLong.of(fractions ? ofSeconds(BigDecimal.valueOf(number)) : number);
+    }
     return switch (time) {
-      case Json.Int(long number) ->
-          OptionalLong.of(fractions ? ofSeconds(BigDecimal.valueOf(number)) : number);
       case Json.Real(double number) -> OptionalLong.of(ofSeconds(BigDecimal.valueOf(number)));
       case Json.Decimal(BigDecimal number) -> OptionalLong.of(ofSeconds(number));
       // Protocol Buffers and others write large numbers as strings, for the sake of JavaScript.

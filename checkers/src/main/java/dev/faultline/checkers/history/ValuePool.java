@@ -32,20 +32,24 @@ public final class ValuePool {
 
   /** Returns the code of {@code value}. */
   public long encode(Json value) {
-    return switch (value) {
-      case Json.Null() -> NULL;
-      case Json.Bool(boolean bool) -> bool ? TRUE : FALSE;
-      case Json.Int(long number) when fits(number, Long.SIZE - TAG_BITS) ->
-          number << TAG_BITS | INTEGER;
-      case Json.Array(List<Json> values)
-          when values.size() == 2
-              && values.get(0) instanceof Json.Int(long first)
-              && values.get(1) instanceof Json.Int(long second)
-              && fits(first, HALF_BITS)
-              && fits(second, HALF_BITS) ->
-          ((first & HALF_MASK) << HALF_BITS | (second & HALF_MASK)) << TAG_BITS | PAIR;
-      default -> (long) pool.number(value) << TAG_BITS | POOLED;
-    };
+    if (value instanceof Json.Null) {
+      return NULL;
+    }
+    if (value instanceof Json.Int(long number) && fits(number, Long.SIZE - TAG_BITS)) {
+      return number << TAG_BITS | INTEGER;
+    }
+    if (value instanceof Json.Bool(boolean bool)) {
+      return bool ? TRUE : FALSE;
+    }
+    if (value instanceof Json.Array(List<Json> values)
+        && values.size() == 2
+        && values.get(0) instanceof Json.Int(long first)
+        && values.get(1) instanceof Json.Int(long second)
+        && fits(first, HALF_BITS)
+        && fits(second, HALF_BITS)) {
+      return ((first & HALF_MASK) << HALF_BITS | (second & HALF_MASK)) << TAG_BITS | PAIR;
+    }
+    return (long) pool.number(value) << TAG_BITS | POOLED;
   }
 
   /** Returns the value that has {@code code}. */

@@ -4,6 +4,7 @@ import dev.faultline.checkers.json.JsonScanner.Integers;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An immutable JSON value.
@@ -23,13 +24,34 @@ public sealed interface Json {
   Null NULL = new Null();
 
   /** The JSON {@code null}; use {@link #NULL}. */
-  record Null() implements Json {}
+  record Null() implements Json {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Null;
+    }
+
+    @Override
+    public int hashCode() {
+      return 0;
+    }
+  }
 
   /** {@code true} or {@code false}. */
   record Bool(boolean value) implements Json {}
 
   /** An integer that fits a {@code long}. */
-  record Int(long value) implements Json {}
+  record Int(long value) implements Json {
+    // The generated equals and hashCode use method handles, which are slow until C2 compiles them.
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Int that && value == that.value;
+    }
+
+    @Override
+    public int hashCode() {
+      return Long.hashCode(value);
+    }
+  }
 
   /** A number with a fraction, or too large for a {@code long}. */
   record Real(double value) implements Json {}
@@ -42,12 +64,36 @@ public sealed interface Json {
   }
 
   /** A string. */
-  record Text(String value) implements Json {}
+  record Text(String value) implements Json {
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Text that && value.equals(that.value);
+    }
+
+    @Override
+    public int hashCode() {
+      return value.hashCode();
+    }
+  }
 
   /** An array, in order. */
   record Array(List<Json> values) implements Json {
     public Array {
       values = values instanceof Integers ? values : List.copyOf(values);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Array that && values.equals(that.values);
+    }
+
+    @Override
+    public int hashCode() {
+      int hash = 1;
+      for (int i = 0, size = values.size(); i < size; i++) {
+        hash = 31 * hash + values.get(i).hashCode();
+      }
+      return hash;
     }
   }
 
@@ -55,7 +101,10 @@ public sealed interface Json {
   record Obj(Map<String, Json> members) implements Json {
     public Obj {
       members =
-          java.util.Collections.unmodifiableMap(new java.util.LinkedHashMap<String, Json>(members));
+          members instanceof SmallMap
+              ? members
+              : java.util.Collections.unmodifiableMap(
+                  new java.util.LinkedHashMap<String, Json>(members));
     }
 
     /**

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads strict JSON (RFC 8259) from UTF-8 bytes.
@@ -53,10 +52,10 @@ public final class JsonReader extends JsonScanner {
     return value;
   }
 
-  /** Parses the next object into {@code members}, which must be empty. */
-  public void readMembers(Map<String, Json> members) {
+  /** Parses the next object, and returns its members. */
+  public Map<String, Json> readMembers() {
     skipSpace();
-    boolean unused = members(members, 0, null);
+    return members(0);
   }
 
   /** Checks that only whitespace remains. */
@@ -76,7 +75,7 @@ public final class JsonReader extends JsonScanner {
     restart();
     skipSpace();
     int start = position;
-    if (!members(new LinkedHashMap<>(), 0, member)) {
+    if (!skipTo(member)) {
       return placeAt(start);
     }
     for (int i = peek() == '[' ? 0 : element + 1; i <= element; i++) {
@@ -92,11 +91,7 @@ public final class JsonReader extends JsonScanner {
 
   private Json value(int depth) {
     return switch (peek()) {
-      case '{' -> {
-        Map<String, Json> members = new LinkedHashMap<>();
-        boolean unused = members(members, depth, null);
-        yield new Json.Obj(members);
-      }
+      case '{' -> new Json.Obj(members(depth));
       case '[' -> array(depth);
       case '"' -> {
         position++;
@@ -129,27 +124,23 @@ public final class JsonReader extends JsonScanner {
     return new Json.Array(values);
   }
 
-  /**
-   * Reads an object, stopping before the value of the member {@code until}. Returns whether that
-   * member was found.
-   */
-  private boolean members(Map<String, Json> members, int depth, @Nullable String until) {
+  private Map<String, Json> members(int depth) {
     enter('{', "an object", depth);
-    while (peek() != '}') {
-      if (!members.isEmpty()) {
-        expect(',', "',' or '}'");
-        skipSpace();
+    String[] names = new String[SmallMap.MAX_SIZE];
+    Json[] values = new Json[SmallMap.MAX_SIZE];
+    Map<String, Json> large = null;
+    int size = 0;
+    for (; peek() != '}'; size++) {
+      int start = skipComma(size);
+      String name = memberName();
+      Json value = value(depth + 1);
+      if (size == SmallMap.MAX_SIZE) {
+        large = new LinkedHashMap<>();
+        new SmallMap(names, values, size).forEach(large::put);
       }
-      int start = position;
-      expect('"', "a member name in quotes");
-      String name = string();
-      skipSpace();
-      expect(':', "':'");
-      skipSpace();
-      if (name.equals(until)) {
-        return true;
-      }
-      if (members.putIfAbsent(name, value(depth + 1)) != null) {
+      if (large == null
+          ? SmallMap.indexOf(name, names, size) >= 0
+          : large.put(name, value) != null) {
         Place place = placeAt(start);
         throw new SyntaxException(
             place.line(),
@@ -157,10 +148,46 @@ public final class JsonReader extends JsonScanner {
             "member \"" + name + "\" appears twice",
             "remove one of them");
       }
+      if (large == null) {
+        names[size] = name;
+        values[size] = value;
+      }
       skipSpace();
     }
     position++;
+    return large == null ? new SmallMap(names, values, size) : large;
+  }
+
+  /** Reads an object up to the value of {@code member}. Returns whether it has that member. */
+  private boolean skipTo(String member) {
+    enter('{', "an object", 0);
+    for (int i = 0; peek() != '}'; i++) {
+      skipComma(i);
+      if (memberName().equals(member)) {
+        return true;
+      }
+      Json unused = value(1);
+      skipSpace();
+    }
     return false;
+  }
+
+  /** Advances to the member with the given index, and returns its position. */
+  private int skipComma(int index) {
+    if (index > 0) {
+      expect(',', "',' or '}'");
+      skipSpace();
+    }
+    return position;
+  }
+
+  private String memberName() {
+    expect('"', "a member name in quotes");
+    String name = string();
+    skipSpace();
+    expect(':', "':'");
+    skipSpace();
+    return name;
   }
 
   private void enter(char bracket, String expected, int depth) {

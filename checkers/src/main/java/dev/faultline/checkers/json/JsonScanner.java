@@ -30,6 +30,7 @@ abstract class JsonScanner {
   private static final int SAFE_DIGITS = 18;
 
   private final @Nullable String[] cache = new @Nullable String[CACHE_SLOTS];
+  private final byte[][] cachedBytes = new byte[CACHE_SLOTS][];
   private long[] integers = new long[16];
   private byte[] bytes = new byte[0];
   private int from;
@@ -53,6 +54,12 @@ abstract class JsonScanner {
   }
 
   final void skipSpace() {
+    if (position < to && bytes[position] <= ' ') {
+      skipSomeSpace();
+    }
+  }
+
+  private void skipSomeSpace() {
     int c = peek();
     while (c == ' ' || c == '\n' || c == '\t' || c == '\r') {
       position++;
@@ -103,16 +110,17 @@ abstract class JsonScanner {
     }
     int slot = (hash ^ (hash >>> 10) ^ (hash >>> 20)) & (CACHE_SLOTS - 1);
     String text = cache[slot];
-    if (text == null || !isAt(start, length, text)) {
+    if (text == null || !isAt(start, length, cachedBytes[slot])) {
       text = new String(bytes, start, length, ISO_8859_1);
       cache[slot] = text;
+      cachedBytes[slot] = Arrays.copyOfRange(bytes, start, start + length);
     }
     return text;
   }
 
-  private boolean isAt(int start, int length, String text) {
-    int i = text.length() == length ? 0 : length + 1;
-    while (i < length && text.charAt(i) == bytes[start + i]) {
+  private boolean isAt(int start, int length, byte[] text) {
+    int i = text.length == length ? 0 : length + 1;
+    while (i < length && text[i] == bytes[start + i]) {
       i++;
     }
     return i == length;

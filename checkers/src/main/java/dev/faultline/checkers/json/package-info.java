@@ -8,9 +8,8 @@
  * <p><b>Design.</b> {@link dev.faultline.checkers.json.Json} is an immutable tree. {@link
  * dev.faultline.checkers.json.JsonReader} is strict (RFC 8259, without duplicate members), parses
  * UTF-8 bytes, limits the nesting depth, and reports the line, the column and what it expected. A
- * caller that reads many lines can reuse one map for their members. {@link
- * dev.faultline.checkers.json.JsonWriter} appends to a {@code StringBuilder} that the caller can
- * reuse.
+ * caller that reads many lines can reuse one reader. {@link dev.faultline.checkers.json.JsonWriter}
+ * appends to a {@code StringBuilder} that the caller can reuse.
  *
  * <p><b>Example.</b>
  *

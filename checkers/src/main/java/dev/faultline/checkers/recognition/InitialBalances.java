@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Two reads show whether money was created or lost, but one read does so only if the initial
  * total is known. Bank tests start with equal balances or with all money in one account. If neither
  * initial state and the recorded transfers can explain the single read, and the accounts are
- * numbered from 0, the history is assumed to come from Jepsen's bank test, whose total is 100.
+ * numbered from 0, the history may come from Jepsen's bank test, whose total is 100.
  */
 final class InitialBalances {
 

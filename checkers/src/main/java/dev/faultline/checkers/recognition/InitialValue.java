@@ -93,7 +93,7 @@ final class InitialValue {
     return observed == null && !contradicts && found.size() > 1;
   }
 
-  private static boolean standsForNothing(Json value) {
+  static boolean standsForNothing(Json value) {
     return switch (value) {
       case Json.Null unused -> true;
       case Json.Int(long number) -> number == 0;

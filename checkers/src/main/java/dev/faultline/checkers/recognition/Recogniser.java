@@ -17,6 +17,7 @@ import dev.faultline.checkers.coordination.FencingChecker;
 import dev.faultline.checkers.coordination.LockChecker;
 import dev.faultline.checkers.coordination.Vocabulary;
 import dev.faultline.checkers.eventual.EventualChecker;
+import dev.faultline.checkers.history.EtcdRecord;
 import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
@@ -33,13 +34,16 @@ import dev.faultline.checkers.transactions.Workload;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +69,12 @@ public final class Recogniser {
       new Linearizable(
           "at-least-once-queue", "values are delivered in any order, possibly more than once");
 
+  /** The model of registers whose initial values are unknown. */
+  public static final Candidate PRELOADED_REGISTER =
+      new Linearizable(
+          "cas-register=found",
+          "a register in a database with existing data: each key starts at the value first read");
+
   /** The lock models. The last is the default where only one can be chosen. */
   private static final List<Candidate> LOCKS =
       List.of(
@@ -75,6 +85,12 @@ public final class Recogniser {
           new Linearizable("mutex", "one holder, and any client may release"));
 
   private static final Set<String> CHANGES = Set.of("write", "cas", "delete");
+
+  private static final String[] ETCD_STEPS =
+      Stream.concat(
+              Stream.of("get", "put", "delete", "if-value", "if-version", "if-mod"),
+              EtcdRecord.STEPS.stream())
+          .toArray(String[]::new);
 
   /** The functions of a watch workload. */
   private static final List<String> WATCHED =
@@ -95,6 +111,11 @@ public final class Recogniser {
   /** The function names as they appear in the history. */
   private final SortedSet<String> functions = new TreeSet<>();
 
+  private record KnownFunction(String usual, ValueForm.FunctionSignature shape) {}
+
+  /** The same functions, for lookup by their names in the history. */
+  private final Map<String, KnownFunction> known = new HashMap<>();
+
   /** The shapes of the values written to registers. */
   private final Set<ValueForm> written = EnumSet.noneOf(ValueForm.class);
 
@@ -104,6 +125,7 @@ public final class Recogniser {
   private boolean sendsOrPolls;
   private final MicroOperationNames words = new MicroOperationNames();
   private final InitialValue initial = new InitialValue();
+  private final EarlierData earlierData = new EarlierData();
   private final InitialBalances balances = new InitialBalances();
   private final AnswersOfAdditions sums = new AnswersOfAdditions();
 
@@ -150,11 +172,16 @@ public final class Recogniser {
     if (type != EventType.INVOKE && type != EventType.OK) {
       return;
     }
-    functions.add(called);
-    String f = Synonyms.usual(called);
-    Json value = type == EventType.INVOKE ? Synonyms.argument(called, reported) : reported;
-    ValueForm.FunctionSignature shape =
-        shapes.computeIfAbsent(f, unused -> new ValueForm.FunctionSignature());
+    KnownFunction function = known.get(called);
+    if (function == null) {
+      function = addFunction(called);
+    }
+    String f = function.usual();
+    Json value =
+        type == EventType.INVOKE && f.equals("add")
+            ? Synonyms.argument(called, reported)
+            : reported;
+    ValueForm.FunctionSignature shape = function.shape();
     ValueForm form = ValueForm.of(value);
     boolean answers = type == EventType.OK;
     (answers ? shape.answers : shape.arguments).add(form);
@@ -164,6 +191,9 @@ public final class Recogniser {
       } else {
         sums.asked(value, reported);
       }
+    }
+    if (form != TRANSACTION) {
+      earlierData.see(answers, f, key == null ? "" : key, value);
     }
     sendsOrPolls |= KafkaChecker.sendsOrPolls(f, value);
     if (answers && f.equals("acquire") && FencingToken.in(value) != null) {
@@ -185,11 +215,26 @@ public final class Recogniser {
     }
   }
 
+  private KnownFunction addFunction(String called) {
+    String usual = Synonyms.usual(called);
+    KnownFunction function =
+        new KnownFunction(
+            usual, shapes.computeIfAbsent(usual, unused -> new ValueForm.FunctionSignature()));
+    functions.add(called);
+    known.put(called, function);
+    return function;
+  }
+
   /** Returns the models that fit the events seen so far. */
   public Recognition recognition() {
     boolean isComplete =
         !calls("read", "write", "cas", "delete") || !readsRows() || returnsVersions(shape("write"));
-    return new Recognition(candidates(), new TreeSet<>(functions), isComplete);
+    List<Candidate> candidates = candidates();
+    if (earlierData.mayContradict(candidates)) {
+      isComplete = false;
+      candidates = candidates.stream().map(EarlierData::initiallyEmpty).toList();
+    }
+    return new Recognition(candidates, new TreeSet<>(functions), isComplete);
   }
 
   private List<Candidate> candidates() {
@@ -297,7 +342,7 @@ public final class Recogniser {
                   : register("multi-register", value, reason))
           .toList();
     }
-    if (words.areAmong("get", "put", "delete", "if-value", "if-version", "if-mod")) {
+    if (words.areAmong(ETCD_STEPS)) {
       return one("etcd-kv", reason + " of etcd");
     }
     if (words.areOfRegisters()) {
@@ -337,11 +382,16 @@ public final class Recogniser {
         && !shape("read").answersOnly(EnumSet.of(MAP, LIST, VERSIONED, NOTHING))) {
       return List.of();
     }
-    String total = balances.beganOddly() ? "=" + InitialBalances.USUAL_TOTAL : "";
     String reason = "transfers between accounts, and reads of their balances";
-    return List.of(
-        new Linearizable("bank" + total, reason + ", none of which may be negative"),
-        new Linearizable("overdraft-bank" + total, reason + ", which may be negative"));
+    List<Candidate> banks = new ArrayList<>();
+    if (balances.beganOddly()) {
+      banks.add(
+          new Linearizable(
+              "bank=" + InitialBalances.USUAL_TOTAL, "Jepsen's bank test with its default total"));
+    }
+    banks.add(new Linearizable("bank", reason + ", none of which may be negative"));
+    banks.add(new Linearizable("overdraft-bank", reason + ", which may be negative"));
+    return banks;
   }
 
   private List<Candidate> registers() {
@@ -355,10 +405,7 @@ public final class Recogniser {
       List<Candidate> registers =
           new ArrayList<>(registers("cas-register", "reads and writes of single values"));
       if (registers.size() == 1 && initial.maySeveralBe()) {
-        registers.add(
-            new Linearizable(
-                "cas-register=found",
-                "a register in a database with existing data: each key starts at the value first read"));
+        registers.add(PRELOADED_REGISTER);
       }
       return registers;
     }

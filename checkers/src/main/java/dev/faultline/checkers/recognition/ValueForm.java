@@ -1,5 +1,6 @@
 package dev.faultline.checkers.recognition;
 
+import dev.faultline.checkers.history.EtcdRecord;
 import dev.faultline.checkers.history.EventWords;
 import dev.faultline.checkers.json.Json;
 import java.util.EnumSet;
@@ -56,7 +57,11 @@ enum ValueForm {
     if (values.isEmpty()) {
       return EMPTY;
     }
-    if (values.stream().allMatch(ValueForm::isMicroOperation)) {
+    int steps = 0;
+    while (steps < values.size() && isMicroOperation(values.get(steps))) {
+      steps++;
+    }
+    if (steps == values.size()) {
       return TRANSACTION;
     }
     if (values.size() != 2) {
@@ -73,7 +78,7 @@ enum ValueForm {
     return value instanceof Json.Array(List<Json> parts)
         && (parts.size() == 2 || parts.size() == 3)
         && parts.getFirst() instanceof Json.Text(String word)
-        && WORDS.contains(EventWords.microOperation(word));
+        && (WORDS.contains(EventWords.microOperation(word)) || EtcdRecord.STEPS.contains(word));
   }
 
   /** The shapes of one function's arguments and results. */

@@ -11,9 +11,12 @@ import dev.faultline.checkers.Counted;
 import dev.faultline.checkers.Finding;
 import dev.faultline.checkers.Verdict;
 import dev.faultline.checkers.Witness;
+import dev.faultline.checkers.history.Doubt;
 import dev.faultline.checkers.history.EtcdRecord;
+import dev.faultline.checkers.history.Event;
 import dev.faultline.checkers.history.EventType;
 import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryBuilder;
 import dev.faultline.checkers.history.HistoryFolder;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
@@ -21,10 +24,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 
 /**
  * Checks the watch responses that a report of etcd's robustness tests stores next to its
@@ -32,17 +37,27 @@ import java.util.TreeMap;
  *
  * <p>The responses to puts show which revision changed which key. A watch must deliver each change
  * of its keys exactly once, in order, and with the written value. It is not required to deliver
- * changes whose revision is unknown, or deletions, whose key may already have been absent.
+ * changes whose revision is unknown, or deletions whose key may already have been absent.
+ *
+ * <p>Each delivered event also states what its key held at its revision and at the one before.
+ * These statements are appended to the history as reads at old revisions, which the model verifies
+ * even against writes with unknown outcomes.
  */
 public final class ReportedWatches {
 
   private static final int PARTS = 3;
+
+  /** The revision of the first change to a store. */
+  private static final long FIRST_CHANGE = 2;
 
   private record Put(Json value, int event) {}
 
   private final SortedMap<Long, Map<String, Put>> changes = new TreeMap<>();
   private final List<Finding> findings = new ArrayList<>();
   private final History history;
+
+  /** The reads that the delivered events imply, each with a description of its event. */
+  private final Map<Json, String> reads = new LinkedHashMap<>();
 
   private ReportedWatches(History history) {
     this.history = history;
@@ -61,9 +76,14 @@ public final class ReportedWatches {
    *
    * @param operations the result of checking the operations in {@code history}
    * @param files the files with the clients' watch responses
+   * @param model checks a history against the {@code etcd-kv} model
    * @throws IOException if a file cannot be read or is not in etcd's format
    */
-  public static CheckResult judge(CheckResult operations, History history, List<Path> files)
+  public static CheckResult judge(
+      CheckResult operations,
+      History history,
+      List<Path> files,
+      Function<History, CheckResult> model)
       throws IOException {
     if (files.isEmpty() || !(operations.verdict() instanceof Verdict.Valid)) {
       return operations;
@@ -77,6 +97,14 @@ public final class ReportedWatches {
         judge.watch(watch, who);
         watches++;
       }
+    }
+    if (judge.findings.isEmpty() && !judge.reads.isEmpty()) {
+      CheckResult contents = model.apply(judge.withReads());
+      if (contents.verdict() instanceof Verdict.Unknown(String why)) {
+        return operations.doubted(
+            new Doubt("the events of the watches were not checked: " + why, true));
+      }
+      contents.violations().forEach(judge::impossible);
     }
     boolean isValid = judge.findings.isEmpty();
     String summary =
@@ -105,12 +133,79 @@ public final class ReportedWatches {
           changed.put(key, new Put(parts.getLast(), event));
         } else if (parts.getFirst().equals(Json.of("delete"))) {
           changed.remove(key);
+          if (parts.getLast().equals(Json.of(1))) {
+            changed.put(key, new Put(Json.NULL, event));
+          }
         }
       }
     }
     if (!changed.isEmpty()) {
       changes.put(revision, changed);
     }
+  }
+
+  private void addReads(Json event, Json value, String description) {
+    Json key = Json.of(text(event, "Key"));
+    long revision = number(event, "Revision");
+    boolean deletes = value instanceof Json.Null;
+    addRead(
+        key,
+        revision,
+        deletes ? List.of() : List.of(Json.array(key, value, Json.NULL, Json.of(revision))),
+        description);
+    Json creates = member(event, "IsCreate");
+    if (creates.equals(Json.of(true))) {
+      addRead(key, revision - 1, List.of(), description + " as a new key");
+    }
+    if (member(event, "PrevValue") instanceof Json.Obj previous) {
+      addRead(
+          key,
+          revision - 1,
+          List.of(EtcdRecord.row(key, previous, /* keysOnly= */ false)),
+          description + " with the previous value " + JsonWriter.toString(previous));
+    } else if (deletes || creates.equals(Json.of(false))) {
+      addRead(
+          key,
+          revision - 1,
+          List.of(Json.array(key, Json.NULL, Json.NULL, Json.NULL)),
+          description + " as a change of an existing key");
+    }
+  }
+
+  private void addRead(Json key, long revision, List<Json> rows, String description) {
+    Json query =
+        new Json.Obj(Map.of("start", key))
+            .with("revision", Json.of(revision))
+            .with("watched", Json.of(true));
+    reads.putIfAbsent(
+        Json.array(Json.of("range"), query, new Json.Obj(Map.of("kvs", new Json.Array(rows)))),
+        description);
+  }
+
+  /** Returns the history, followed by one operation for each of {@link #reads}. */
+  private History withReads() {
+    HistoryBuilder builder = new HistoryBuilder();
+    for (int i = 0; i < history.size(); i++) {
+      int unused = builder.append(history.event(i).at(0));
+    }
+    for (Json read : reads.keySet()) {
+      Event invocation = Event.invoke(Integer.MAX_VALUE, "txn", null, Json.array(read));
+      int unused = builder.append(invocation);
+      int unused2 = builder.append(invocation.ok(invocation.value()));
+    }
+    return builder.build();
+  }
+
+  /** Records the event whose read the model rejected with {@code finding}. */
+  private void impossible(Finding finding) {
+    int offset = finding.events().getLast() - history.size();
+    String description =
+        offset < 0 ? "a watch delivered a change" : List.copyOf(reads.values()).get(offset / 2);
+    violated(
+        RevisionAnomaly.WRONG_CHANGE,
+        description + ", which no order of the writes explains",
+        About.NOTHING,
+        -1);
   }
 
   private void watch(Json watch, String who) {
@@ -138,6 +233,24 @@ public final class ReportedWatches {
             text(event, "Type").startsWith("put")
                 ? EtcdRecord.value(member(event, "Value"))
                 : Json.NULL;
+        String delivered =
+            "%s delivered %s=%s at revision %s"
+                .formatted(who, key, JsonWriter.toString(value), revision);
+        if (revision < Math.max(number(request, "Revision"), FIRST_CHANGE)
+            || !(many ? key.startsWith(prefix) : key.equals(prefix))) {
+          violated(
+              RevisionAnomaly.WRONG_CHANGE,
+              delivered + ", which is outside the watched range",
+              About.NOTHING.withRevisions(revision),
+              -1);
+        } else if (revision < reportedUntil) {
+          violated(
+              RevisionAnomaly.DISORDERED_CHANGE,
+              delivered + " after a progress notification for revision " + (reportedUntil - 1),
+              About.NOTHING.withRevisions(revision, reportedUntil - 1),
+              -1);
+        }
+        addReads(event, value, delivered);
         if (reported.computeIfAbsent(revision, unused -> new HashMap<>()).put(key, value) != null) {
           violated(
               RevisionAnomaly.REPEATED_CHANGE,

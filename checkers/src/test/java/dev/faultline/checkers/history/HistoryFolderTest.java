@@ -9,6 +9,8 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -72,14 +74,15 @@ class HistoryFolderTest {
     Path producer = write("producer.log", started);
     write("notes.txt", "nothing");
     assertThat(HistoryFolder.files(folder)).containsExactly(consumer, producer);
-    try (InputStream text = HistoryFolder.joined(HistoryFolder.files(folder))) {
+    try (InputStream text =
+        HistoryFolder.joined(HistoryFolder.files(folder), Optional.empty(), Map.of())) {
       assertThat(new String(text.readAllBytes(), UTF_8)).isEqualTo((started + "\n").repeat(2));
     }
   }
 
   private History joined(List<Path> files) throws IOException {
     Path whole = folder.resolve("whole");
-    try (InputStream text = HistoryFolder.joined(files)) {
+    try (InputStream text = HistoryFolder.joined(files, Optional.empty(), Map.of())) {
       Files.write(whole, text.readAllBytes());
     }
     return HistoryReader.read(whole);

@@ -331,7 +331,7 @@ class HistoryImportTest {
         .hasMessageContaining("h:2:2: 17 is not an operation; expected a map");
     assertThatThrownBy(() -> read("{:process 0, :type :begin, :f :read}"))
         .hasMessageContaining("h:1:1: type is \"begin\"; it must be invoke, ok, fail or info");
-    assertThatThrownBy(() -> read("{:type :invoke, :f :read}"))
+    assertThatThrownBy(() -> read("{:type :invoke, :f :read} {:type :invoke, :f :read}"))
         .hasMessageContaining("member \"process\" is missing");
     assertThatThrownBy(() -> read("{:process 0, :type :invoke}"))
         .hasMessageContaining("member \"f\" is missing");

@@ -112,9 +112,9 @@ class HistoryWithinTextTest {
   @Test
   void anErrorInAJsonMemberHasItsPosition() {
     assertThatThrownBy(
-            () -> of("{\"é\": 1, \"history\": [{\"type\": \"ok\", \"f\": \"read\"}]}").read())
+            () -> of("{\"é\": 1, \"history\": [{\"type\": \"invoke\", \"process\": 1}]}").read())
         .isInstanceOf(HistoryFormatException.class)
-        .hasMessageContaining("h:1:22: member \"process\" is missing");
+        .hasMessageContaining("h:1:22: member \"f\" is missing");
   }
 
   @Test

@@ -118,8 +118,8 @@ class JsonEventsTest {
             "2: 9 ok txn null [[\"if-mod\",\"a\",7],[\"put\",\"a\",\"5\"]]",
             "10: 9 invoke txn null [[\"get\",\"a\",null]]",
             "11: 9 ok txn null [[\"get\",\"a\",[\"5\",2,8]]]",
-            "30: 9 invoke txn null []",
-            "31: 9 info txn null []");
+            "30: 9 invoke txn null [[\"range\",{\"start\":\"a\",\"end\":\"b\"},null]]",
+            "31: 9 info txn null [[\"range\",{\"start\":\"a\",\"end\":\"b\"},null]]");
     assertThat(history.meta(1)).isEqualTo(JsonReader.parse("{\"revision\":8}"));
   }
 

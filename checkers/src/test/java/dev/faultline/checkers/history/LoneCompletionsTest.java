@@ -28,7 +28,10 @@ class LoneCompletionsTest {
   void aVerdictThatHoldsInEitherOrderIsDefinite() throws IOException {
     assertThat(of(STALE.replace("2}\n{:process 1, :type :ok, :f :read, :value 1", "2")).judged())
         .startsWith("VALID");
-    assertThat(of(STALE.replace(":value 1}", ":value 3}").replaceFirst("3", "1")).judged())
+    assertThat(
+            of(STALE
+                    + "{:process 1 :type :ok :f :read :value 3} {:process 1 :type :ok :f :read :value 4}")
+                .judged())
         .startsWith("INVALID");
   }
 

@@ -2,17 +2,35 @@ package dev.faultline.checkers.linearizability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckResult;
+import dev.faultline.checkers.HistoryFile;
+import dev.faultline.checkers.Recording;
+import dev.faultline.checkers.Verdict;
+import dev.faultline.checkers.history.Event;
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.History;
+import dev.faultline.checkers.history.HistoryLines;
+import dev.faultline.checkers.history.OperationError;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.operations.Limits;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
+import dev.faultline.checkers.linearizability.operations.ObjectAnomaly;
 import dev.faultline.checkers.linearizability.operations.Operation;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.search.Linearization;
 import dev.faultline.checkers.linearizability.search.Search;
 import dev.faultline.checkers.linearizability.search.SearchResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -41,6 +59,80 @@ class ModelOracleTest {
             .sum();
     // The comparison means something only if both verdicts are common.
     assertThat(invalid).isBetween(HISTORIES / 25, HISTORIES * 24 / 25);
+  }
+
+  @ParameterizedTest
+  @MethodSource("models")
+  void agreesFromTheFileToTheFinding(String name, @TempDir Path directory) throws IOException {
+    Model<?> model = Models.named(name).orElseThrow();
+    Random random = new Random(name.hashCode() + 2L);
+    for (int i = 0; i < HISTORIES / 25; i++) {
+      List<Operation> operations =
+          Vocabulary.of(name)
+              .history(
+                  model, random, 1 + random.nextInt(6), model.dependsOnProcess() ? 1 : 4, 0.3, 0.1);
+      if (operations.isEmpty()) {
+        continue;
+      }
+      String text = text(model, operations);
+      History history =
+          HistoryFile.open(Files.writeString(directory.resolve("history"), text)).history();
+      CheckResult result =
+          new LinearizabilityChecker(model).check(new Recording(history, null), Budget.standard());
+      if (!Permutations.anyFits(model, operations)) {
+        assertThat(result.verdict()).as(text).isEqualTo(Verdict.invalid());
+        assertThat(result.summary()).as(text).doesNotContain("explanation failed");
+        assertThat(result.violations().getFirst().events())
+            .isNotEmpty()
+            .allMatch(event -> event < history.size());
+      } else if (result.violations().stream()
+          .noneMatch(finding -> finding.is(ObjectAnomaly.NEVER_TAKEN))) {
+        assertThat(result.verdict())
+            .as(text)
+            .isEqualTo(
+                operations.stream().allMatch(Operation::isIndeterminate)
+                    ? Report.NOTHING_TESTED
+                    : Verdict.valid());
+      }
+    }
+  }
+
+  private static String text(Model<?> model, List<Operation> operations) {
+    Map<Integer, Event> events = new TreeMap<>();
+    for (Operation operation : operations) {
+      Call call = operation.call();
+      Event invocation =
+          model.dependsOnProcess() && call.argument() instanceof Json.Int(long owner)
+              ? Event.invoke((int) owner, call.f(), "k", Json.NULL)
+              : Event.invoke(operation.invocation(), call.f(), "k", call.argument());
+      events.put(2 * operation.invocation(), invocation);
+      events.put(
+          operation.isIndeterminate() ? 2 * operation.invocation() + 1 : 2 * operation.completion(),
+          completion(model, invocation, call));
+    }
+    StringBuilder text = new StringBuilder();
+    events.forEach((index, event) -> HistoryLines.append(text, index, event));
+    return text.toString();
+  }
+
+  private static Event completion(Model<?> model, Event invocation, Call call) {
+    if (model.name().equals("etcd-kv") && call.result() instanceof Json.Array(List<Json> pair)) {
+      return new Event(
+          0,
+          invocation.process(),
+          EventType.OK,
+          call.f(),
+          "k",
+          pair.getLast(),
+          null,
+          null,
+          new Json.Obj(Map.of("revision", pair.getFirst())));
+    }
+    return switch (call.answer()) {
+      case OK -> invocation.ok(call.result());
+      case REFUSED -> invocation.fail(new OperationError(OperationError.COMPARE_FAILED, "", true));
+      case UNKNOWN -> invocation.info(new OperationError("timeout", "", false));
+    };
   }
 
   /** Compares a part of the histories; returns how many of them have no order. */

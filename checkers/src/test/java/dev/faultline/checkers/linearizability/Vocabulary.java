@@ -143,6 +143,12 @@ public final class Vocabulary {
                 + " [3,[[\"get\",0,2]]]")
         .add("txn", "[[\"put\",0,1]]", "[null,[[\"put\",0,1]]] [2,[[\"put\",0,1]]]")
         .add("txn", "[[\"put\",0,2]]", "[null,[[\"put\",0,2]]] [3,[[\"put\",0,2]]]")
+        .add(
+            "txn",
+            "[[\"range\",{\"start\":\"0\",\"revision\":2},null]]",
+            "[null,[[\"range\",{\"start\":\"0\",\"revision\":2},{\"kvs\":[]}]]] [null,[[\"range\",{\"start\":\"0\",\"revision\":2},\"future\"]]]"
+                + " [null,[[\"range\",{\"start\":\"0\",\"revision\":2},{\"kvs\":[[0,1,1,2]]}]]]"
+                + " [null,[[\"range\",{\"start\":\"0\",\"revision\":2},{\"kvs\":[[0,2,1,2]]}]]]")
         .add("txn", "[[\"put\",1,1]]", "[2,[[\"put\",1,1]]] [3,[[\"put\",1,1]]]")
         .add(
             "txn",

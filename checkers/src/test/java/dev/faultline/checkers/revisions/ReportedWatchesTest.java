@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,22 @@ class ReportedWatchesTest {
         .contains("revision 3 after revision 4");
   }
 
+  @Test
+  void everyPartOfAnEventMustAgreeWithTheWrites() throws IOException {
+    String previous = ", \"PrevValue\": {\"Value\": {\"Value\": \"%s\"}, \"ModRevision\": 2}}";
+    assertThat(judge(true, 4, PUT_4.replaceFirst("}$", previous.formatted(1)))).startsWith("VALID");
+    assertThat(judge(true, 4, PUT_4.replaceFirst("}$", previous.formatted(2))))
+        .startsWith("INVALID")
+        .contains("previous value");
+    assertThat(judge(true, 4, PUT_4.replaceFirst("}$", ", \"IsCreate\": true}")))
+        .startsWith("INVALID")
+        .contains("as a new key");
+    assertThat(judge(true, 2, PUT_2 + "," + event("c", "7", 2)))
+        .contains("c=\"7\" at revision 2, which no order");
+    assertThat(judge(true, 5, event("a", "", 5).replace("put-", "delete-"))).startsWith("INVALID");
+    assertThat(judge(false, 3, PUT_3)).contains("outside the watched range");
+  }
+
   private String judge(boolean all, long from, String events) throws IOException {
     History history =
         new Script()
@@ -66,10 +83,11 @@ class ReportedWatchesTest {
         """
             .formatted(all ? "" : "a", from, all, events);
     Path file = Files.writeString(directory.resolve("watch.json"), watch);
-    CheckResult operations =
-        new LinearizabilityChecker(Models.named("etcd-kv").orElseThrow())
-            .check(history, Budget.standard());
-    CheckResult result = ReportedWatches.judge(operations, history, List.of(file));
+    Function<History, CheckResult> model =
+        each ->
+            new LinearizabilityChecker(Models.named("etcd-kv").orElseThrow())
+                .check(each, Budget.standard());
+    CheckResult result = ReportedWatches.judge(model.apply(history), history, List.of(file), model);
     return result.verdict().word() + " " + result.summary();
   }
 

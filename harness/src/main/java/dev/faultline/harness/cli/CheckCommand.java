@@ -1,10 +1,13 @@
 package dev.faultline.harness.cli;
 
 import dev.faultline.checkers.Budget;
+import dev.faultline.checkers.CheckResult;
 import dev.faultline.checkers.Checker;
+import dev.faultline.checkers.Judgement;
 import dev.faultline.checkers.automatic.DeclaredGuarantee;
 import dev.faultline.checkers.automatic.SpecialModels;
 import dev.faultline.checkers.history.HistoryFolder;
+import dev.faultline.checkers.history.ReadDeadline;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
 import dev.faultline.harness.UserError;
 import dev.faultline.harness.cli.HistoryReadingOptions.ModelNames;
@@ -23,6 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -98,7 +102,7 @@ final class CheckCommand extends FaultlineCommand {
       names = "--check-time",
       paramLabel = "TIME",
       description =
-          "Time limit for checking each file. If it is exceeded, the verdict is UNKNOWN. Default: 60s.")
+          "Time limit for reading and checking each file. If it is exceeded, the verdict is UNKNOWN. Default: 60s.")
   String timeout = "60s";
 
   @Option(
@@ -131,6 +135,9 @@ final class CheckCommand extends FaultlineCommand {
 
   @Override
   public Integer call() {
+    if (!plugins.isEmpty() || files.stream().anyMatch(Files::isDirectory)) {
+      HarnessLogging.configure(); // Only plugins and the workloads of runs can log.
+    }
     if (withinKey) {
       new RunOutput(err()).note("--within-key is ignored: each key is checked by one thread");
     }
@@ -140,7 +147,7 @@ final class CheckCommand extends FaultlineCommand {
     HistoryCheck check = check(asked());
     List<ExitCode> codes = new ArrayList<>();
     for (Path file : files) {
-      codes.add(judge(file, check));
+      codes.add(judgeSafely(file, check));
     }
     return ExitCode.worst(codes).status();
   }
@@ -222,6 +229,39 @@ final class CheckCommand extends FaultlineCommand {
   }
 
   /**
+   * Checks one file. No failure, not even a bug in a checker or model, keeps the other files from
+   * being checked.
+   */
+  private ExitCode judgeSafely(Path file, HistoryCheck check) {
+    long startNanos = System.nanoTime();
+    try {
+      return judge(file, check);
+    } catch (ReadDeadline.ExpiredException e) {
+      String name = check.asked() == null ? "automatic" : check.asked().name();
+      CheckResult result =
+          new Judgement(
+                  List.of(), "", e.getMessage() + "; give the check more time with --check-time")
+              .by(name, startNanos);
+      showSafely(
+          file,
+          new HistoryCheck.Checked(OptionalLong.of(result.elapsedNanos()), result, null, null));
+      return ExitCode.UNKNOWN;
+    } catch (RuntimeException | AssertionError | LinkageError | VirtualMachineError e) {
+      if (ErrorReport.isShortage(e)) {
+        printError(
+            file,
+            file + ": " + ErrorReport.rootOf(e) + "; raise FAULTLINE_HEAP, ulimit -n or ulimit -u");
+        return ExitCode.NOT_READY;
+      }
+      printError(
+          file,
+          "internal error while checking " + file + "; please report it with this stack trace");
+      e.printStackTrace(err());
+      return ExitCode.INTERNAL_ERROR;
+    }
+  }
+
+  /**
    * Checks one file or run directory. A read error is reported and returned as an exit code, so
    * that the remaining files are still checked.
    */
@@ -247,16 +287,18 @@ final class CheckCommand extends FaultlineCommand {
 
   private ExitCode judgeAs(Path file, HistoryCheck check) {
     try (CheckProgressPrinter display = new CheckProgressPrinter(err(), file);
-        HistorySource given = HistorySource.open(file)) {
+        HistorySource given =
+            ReadDeadline.within(check.budget().time(), () -> HistorySource.open(file, reading))) {
       try {
         HistoryCheck chosen =
             transactions == null || (transactions.onlyDraws() && Files.isDirectory(file))
                 ? check
                 : check(transactions.checker(given.file(), reading.format()));
-        HistoryCheck.Checked checked = chosen.check(given, display).with(watches(file));
+        HistoryCheck.Checked checked =
+            chosen.check(given, display).with(watches(file), check.budget());
         display.close();
         noteDeclaredModels(given, checked);
-        show(given.name(), checked);
+        showSafely(given.name(), checked);
         return ExitCode.of(checked.result().verdict());
       } catch (IOException | UserError e) {
         return failure(given.name(), e, given.inWordsOfTheUser(ErrorReport.text(e)));
@@ -288,6 +330,20 @@ final class CheckCommand extends FaultlineCommand {
     return Files.isDirectory(given) ? HistoryFolder.watches(given) : List.of();
   }
 
+  /** Prints a result. The verdict comes first, and stands even if its evidence cannot be shown. */
+  private void showSafely(Path file, HistoryCheck.Checked checked) {
+    try {
+      show(file, checked);
+    } catch (IOException | RuntimeException | VirtualMachineError e) {
+      err()
+          .printf(
+              "faultline: %s is %s, but its evidence could not be shown: %s%n",
+              file,
+              checked.result().verdict().word(),
+              e instanceof Exception known ? ErrorReport.text(known) : e);
+    }
+  }
+
   private void show(Path file, HistoryCheck.Checked checked) throws IOException {
     if (json) {
       boolean truncated = checked.cutOffAfter() != null;
@@ -307,10 +363,14 @@ final class CheckCommand extends FaultlineCommand {
   }
 
   private ExitCode failure(Path file, Exception failure, String text) {
+    printError(file, text);
+    return ErrorReport.exitCode(failure);
+  }
+
+  private void printError(Path file, String text) {
     err().println("faultline: " + text);
     if (json) {
       out().println(CheckJson.error(file, text));
     }
-    return ErrorReport.exitCode(failure);
   }
 }

@@ -7,6 +7,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -19,12 +20,21 @@ abstract class FaultlineCommand implements Callable<Integer> {
 
   @Spec CommandSpec spec;
 
+  private @Nullable PrintWriter out;
+  private @Nullable PrintWriter err;
+
+  /** Sets the output streams of a command that picocli did not create. */
+  final void printTo(PrintWriter out, PrintWriter err) {
+    this.out = out;
+    this.err = err;
+  }
+
   PrintWriter out() {
-    return spec.commandLine().getOut();
+    return out != null ? out : spec.commandLine().getOut();
   }
 
   PrintWriter err() {
-    return spec.commandLine().getErr();
+    return err != null ? err : spec.commandLine().getErr();
   }
 
   /**

@@ -12,10 +12,12 @@ import dev.faultline.checkers.history.HistoryFormat;
 import dev.faultline.checkers.history.HistoryImport;
 import dev.faultline.checkers.history.HistoryTooLargeException;
 import dev.faultline.checkers.history.Member;
+import dev.faultline.checkers.history.ReadDeadline;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.linearizability.CheckProgress;
 import dev.faultline.checkers.linearizability.LargeHistory;
 import dev.faultline.checkers.linearizability.LinearizabilityChecker;
+import dev.faultline.checkers.linearizability.Models;
 import dev.faultline.checkers.recognition.Candidate;
 import dev.faultline.checkers.recognition.Recognition;
 import dev.faultline.checkers.revisions.ReportedWatches;
@@ -27,6 +29,7 @@ import dev.faultline.nemeses.NearestName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,11 +88,18 @@ record HistoryCheck(
      * Returns a copy whose result also covers {@code watches}, the watch responses that a report of
      * etcd's robustness tests contains in addition to the operations.
      */
-    Checked with(List<Path> watches) throws IOException {
+    Checked with(List<Path> watches, Budget budget) throws IOException {
       return history == null
           ? this
           : new Checked(
-              readNanos, ReportedWatches.judge(result, history, watches), history, cutOffAfter);
+              readNanos,
+              ReportedWatches.judge(
+                  result,
+                  history,
+                  watches,
+                  etcdModel(remaining(budget, readNanos.orElse(0) + result.elapsedNanos()))),
+              history,
+              cutOffAfter);
     }
   }
 
@@ -99,10 +110,11 @@ record HistoryCheck(
    * @throws UserError if an option does not apply to it, such as a key that it does not contain
    */
   Checked check(HistorySource given, CheckProgressPrinter display) throws IOException {
-    boolean isPlain = isPlain(given.file());
+    boolean isPlain = ReadDeadline.within(budget.time(), () -> isPlain(given.file()));
     if (isPlain && keys.isEmpty() && asked instanceof TransactionChecker transactions) {
       // Lines are parsed straight into the checker's columns, so there is no separate read time.
-      CheckResult result = transactions.check(given.file(), budget);
+      CheckResult result =
+          ReadDeadline.within(budget.time(), () -> transactions.check(given.file(), budget));
       Json cutOffAfter = result.details().members().get(TransactionChecker.CUT_OFF_AFTER);
       return new Checked(
           OptionalLong.empty(),
@@ -121,6 +133,22 @@ record HistoryCheck(
     } catch (HistoryTooLargeException e) {
       return inParts(given, display); // The estimate from the start of the file was too low.
     }
+  }
+
+  /** Returns the check with which {@link ReportedWatches} verifies the events of watches. */
+  static Function<History, CheckResult> etcdModel(Budget budget) {
+    return history ->
+        new LinearizabilityChecker(Models.named("etcd-kv").orElseThrow()).check(history, budget);
+  }
+
+  private static Budget remaining(Budget budget, long spentNanos) {
+    return new Budget(
+        Duration.ofNanos(Math.max(1, budget.time().toNanos() - spentNanos)), budget.memoryBytes());
+  }
+
+  private History read(HistorySource given, Budget limit) throws IOException {
+    return ReadDeadline.within(
+        limit.time(), () -> HistoryImport.read(given.file(), format, order, members));
   }
 
   private LinearizabilityChecker search(LinearizabilityChecker checker, CheckProgress display) {
@@ -145,7 +173,7 @@ record HistoryCheck(
 
   private Checked inMemory(HistorySource given, CheckProgressPrinter display) throws IOException {
     long startNanos = System.nanoTime();
-    History history = HistoryImport.read(given.file(), format, order, members);
+    History history = read(given, budget);
     Set<String> unknown = new TreeSet<>(keys);
     Set<String> known = new HashSet<>();
     for (int i = 0; i < history.size() && !unknown.isEmpty(); i++) {
@@ -159,16 +187,16 @@ record HistoryCheck(
       HistoryExport.write(history, export);
     }
     long readNanos = System.nanoTime() - startNanos;
+    Budget rest = remaining(budget, readNanos);
     CheckResult result =
         switch (asked) {
           case null ->
               CombinedVerdict.of(
                   recognise(given, history),
-                  budget,
+                  rest,
                   (candidate, left) -> checker(candidate, display).check(history, left));
-          case LinearizabilityChecker searching ->
-              search(searching, display).check(history, budget);
-          default -> asked.check(history, budget);
+          case LinearizabilityChecker searching -> search(searching, display).check(history, rest);
+          default -> asked.check(history, rest);
         };
     return new Checked(
         OptionalLong.of(readNanos),
@@ -246,10 +274,9 @@ record HistoryCheck(
                       case Checker unused
                           when candidate
                               instanceof Candidate.Transactional(var kind, var unused2) ->
-                          transactions(kind).check(given.file(), left);
-                      case Checker whole ->
-                          whole.check(
-                              HistoryImport.read(given.file(), format, order, members), left);
+                          ReadDeadline.within(
+                              left.time(), () -> transactions(kind).check(given.file(), left));
+                      case Checker whole -> whole.check(read(given, left), left);
                     });
     return new Checked(
         OptionalLong.of(readNanos),

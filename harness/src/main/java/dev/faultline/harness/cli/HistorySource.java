@@ -28,14 +28,14 @@ record HistorySource(Path name, Path file) implements AutoCloseable {
    *
    * @throws IOException if the input can be read only once and cannot be copied
    */
-  static HistorySource open(Path given) throws IOException {
+  static HistorySource open(Path given, HistoryReadingOptions reading) throws IOException {
     if (given.equals(STANDARD_INPUT)) {
       return new HistorySource(given, copy(given, System.in));
     }
     if (Files.isDirectory(given)) {
       List<Path> files = HistoryFolder.files(given);
       if (files.size() > 1) {
-        try (InputStream all = HistoryFolder.joined(files)) {
+        try (InputStream all = HistoryFolder.joined(files, reading.order(), reading.members())) {
           return new HistorySource(given, copy(given, all));
         }
       }

@@ -29,6 +29,28 @@ public final class Main {
 
   private Main() {}
 
+  /** Returns the subcommands, in the order in which a new user needs them. */
+  private static List<Class<?>> commands() {
+    return List.of(
+        RunCommand.class,
+        InitCommand.class,
+        HuntCommand.class,
+        ShrinkCommand.class,
+        ExplainCommand.class,
+        InspectCommand.class,
+        ConfirmCommand.class,
+        CheckCommand.class,
+        ReportCommand.class,
+        AnalyzeCommand.class,
+        ServeCommand.class,
+        CampaignCommand.class,
+        CompareCommand.class,
+        ListCommand.class,
+        JarCommand.class,
+        DoctorCommand.class,
+        CompletionCommand.class);
+  }
+
   /**
    * Marks a subcommand for maintainers. These are discovered on the class path of a source
    * checkout, and are not part of releases.
@@ -49,25 +71,6 @@ public final class Main {
         "  faultline init http",
         "",
         "Run 'faultline COMMAND --help' for the options of a command."
-      },
-      subcommands = { // In the order in which a new user needs them.
-        RunCommand.class,
-        InitCommand.class,
-        HuntCommand.class,
-        ShrinkCommand.class,
-        ExplainCommand.class,
-        InspectCommand.class,
-        ConfirmCommand.class,
-        CheckCommand.class,
-        ReportCommand.class,
-        AnalyzeCommand.class,
-        ServeCommand.class,
-        CampaignCommand.class,
-        CompareCommand.class,
-        ListCommand.class,
-        JarCommand.class,
-        DoctorCommand.class,
-        CompletionCommand.class
       })
   static final class Root extends FaultlineCommand {
 
@@ -88,7 +91,9 @@ public final class Main {
     try {
       // Keeps locale-specific digits and case mapping (Persian, Turkish) out of the systems' input.
       Locale.setDefault(Locale.ROOT);
-      HarnessLogging.configure();
+      if (!isCheck(args)) {
+        HarnessLogging.configure();
+      }
       PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
       PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
       System.setOut(TerminalWriter.filter(System.out)); // For logging, drivers and libraries.
@@ -131,14 +136,36 @@ public final class Main {
     PrintWriter err = new TerminalWriter(rawErr, colour);
     int status;
     try {
-      List<ScenarioKey<?>> ofPlugins = ScenarioOptions.ofPlugins(args);
-      status = commandLine(ofPlugins).setOut(out).setErr(err).execute(args);
+      status =
+          isCheck(args)
+              ? check(out, err, args)
+              : commandLine(ScenarioOptions.ofPlugins(args)).setOut(out).setErr(err).execute(args);
     } catch (UserError e) {
       status = complain(e, err);
     }
     out.flush();
     err.flush();
     return status;
+  }
+
+  /**
+   * Returns whether the command is {@code check}, which often takes less time than building the
+   * other commands would.
+   */
+  private static boolean isCheck(String... args) {
+    return args.length > 0 && args[0].equals("check");
+  }
+
+  private static int check(PrintWriter out, PrintWriter err, String... args) {
+    CheckCommand parsed = CheckShortcut.parse(List.of(args).subList(1, args.length));
+    if (parsed != null) {
+      parsed.printTo(out, err);
+      return parsed.call();
+    }
+    return configure(new CommandLine(new Root()).addSubcommand(new CheckCommand()))
+        .setOut(out)
+        .setErr(err)
+        .execute(args);
   }
 
   static CommandLine commandLine() {
@@ -152,15 +179,28 @@ public final class Main {
    */
   private static CommandLine commandLine(List<ScenarioKey<?>> ofPlugins) {
     CommandLine commandLine = new CommandLine(new Root());
-    CommandSpec root = commandLine.getCommandSpec();
-    root.version("faultline " + Run.VERSION + " on Java " + Runtime.version());
+    commands().forEach(commandLine::addSubcommand);
     ServiceLoader.load(MaintainersCommand.class).forEach(commandLine::addSubcommand);
+    commandLine
+        .getSubcommands()
+        .values()
+        .forEach(sub -> ScenarioOptions.addTo(sub.getCommandSpec(), ofPlugins));
+    return configure(commandLine);
+  }
+
+  /** Adds help, aliases and error handling to a command line that has its subcommands. */
+  private static CommandLine configure(CommandLine commandLine) {
+    CommandSpec root = commandLine.getCommandSpec();
+    root.versionProvider(
+        () -> new String[] {"faultline " + Run.VERSION + " on Java " + Runtime.version()});
+
     root.subcommands()
         .values()
         .forEach(sub -> {
-          ScenarioOptions.addTo(sub.getCommandSpec(), ofPlugins);
           OptionAliases.addTo(sub.getCommandSpec());
-          sub.getCommandSpec().mixinStandardHelpOptions(true).version(root.version());
+          sub.getCommandSpec()
+              .mixinStandardHelpOptions(true)
+              .versionProvider(root.versionProvider());
         });
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     CommandHelp.install(commandLine);

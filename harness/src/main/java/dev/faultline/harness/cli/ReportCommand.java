@@ -152,11 +152,14 @@ final class ReportCommand extends FaultlineCommand {
       Map<String, Member> members,
       Checker checker)
       throws IOException {
-    try (HistorySource source = HistorySource.open(path)) {
+    try (HistorySource source = HistorySource.open(path, reading)) {
       History history = HistoryImport.read(source.file(), format, order, members);
       CheckResult result =
           ReportedWatches.judge(
-              check(source, format, history, checker), history, CheckCommand.watches(path));
+              check(source, format, history, checker),
+              history,
+              CheckCommand.watches(path),
+              HistoryCheck.etcdModel(Budget.standard()));
       String name = String.valueOf(source.name().getFileName());
       Path page = page(source.name(), name);
       RunPage.writeHistory(

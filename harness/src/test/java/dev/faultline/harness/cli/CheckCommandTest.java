@@ -110,9 +110,10 @@ class CheckCommandTest {
   @Test
   void looksOnlyAtTheKeysAskedFor() throws IOException {
     String file = write("keys.ndjson", KEYS);
-    assertThat(run("check", file).status()).isEqualTo(1);
+    assertThat(run("check", "--model", "cas-register", file).status()).isEqualTo(1);
     assertThat(run("check", "--keys", "b", file).status()).isZero();
-    assertThat(run("check", "--keys", "a,b", file).status()).isEqualTo(1);
+    assertThat(run("check", "--model", "cas-register", "--keys", "a,b", file).status())
+        .isEqualTo(1);
     Ran unknown = run("check", "--keys", "b,d", file);
     assertThat(unknown.status()).isEqualTo(254);
     assertThat(unknown.err()).contains("keys.ndjson has no key 'd'; did you mean");
@@ -222,7 +223,7 @@ class CheckCommandTest {
 
   @Test
   void showsEveryViolatedKeyOnce() throws IOException {
-    Ran ran = run("check", write("keys.ndjson", KEYS));
+    Ran ran = run("check", "--model", "cas-register", write("keys.ndjson", KEYS));
     assertThat(ran.out().lines())
         .satisfiesExactly(
             first ->

@@ -60,7 +60,7 @@ class ErrorReportTest {
                     }));
     assertThat(ErrorReport.text(tooLarge))
         .contains("does not fit in the")
-        .contains("-Xmx8g")
+        .doesNotContain("-Xmx", "NDJSON")
         .endsWith("; to give Faultline more memory, set FAULTLINE_HEAP, for example to 8g");
     assertThat(ErrorReport.exitCode(tooLarge)).isEqualTo(ExitCode.UNKNOWN);
   }

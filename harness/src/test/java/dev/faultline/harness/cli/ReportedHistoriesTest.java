@@ -33,7 +33,7 @@ class ReportedHistoriesTest {
       clock-order.edn             | --ordered-by time | VALID | cas-register
       txn-under-read-write.edn    | | VALID   | strict-serializable
       begins-with-0.edn           | | VALID   | cas-register=0
-      nemesis-start-stop.edn      | | INVALID | 7 at 9.000 s, but no client wrote that value
+      nemesis-start-stop.edn      | --model cas-register | INVALID | 7 at 9.000 s, but no client wrote that value
       jepsen-0.3.log              | | VALID   | 1 operation
       jepsen-console.log          | | INVALID | read 4
       no-value.ndjson             | | VALID   | 2 operations
@@ -42,7 +42,8 @@ class ReportedHistoriesTest {
       no-f.edn                    | --workload append | INVALID | T1 read the initial state of 1
       no-f.edn                    | --workload append --consistency-model serializable | VALID | serializable
       micro-read-without-nil.edn  | --workload append | INVALID | [r x [1]] [append y 1]
-      bank.edn                    | | INVALID | balances that sum to 101
+      bank.edn                    | | UNKNOWN | --model bank=100
+      bank.edn                    | --model bank=100 | INVALID | balances that sum to 101
       unordered-queue.edn         | --model unordered-queue | VALID | unordered-queue
       unordered-queue.edn         | | UNKNOWN | --model unordered-queue
       lock-owner.edn              | --model owned-mutex | INVALID | released the lock

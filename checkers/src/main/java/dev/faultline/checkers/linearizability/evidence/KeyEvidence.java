@@ -2,6 +2,7 @@ package dev.faultline.checkers.linearizability.evidence;
 
 import dev.faultline.checkers.About;
 import dev.faultline.checkers.Finding;
+import dev.faultline.checkers.Witness;
 import dev.faultline.checkers.history.History;
 import dev.faultline.checkers.linearizability.objects.RegisterAnomalies;
 import dev.faultline.checkers.linearizability.objects.UnorderedQueue;
@@ -60,8 +61,8 @@ public final class KeyEvidence {
   /**
    * Returns a finding for the non-linearizable {@code operations}, where {@code completion} is the
    * completion event of the operation that cannot be linearized. The violation is already proven,
-   * so this method returns a finding even if the {@code limits} are exhausted; it then names only
-   * that operation.
+   * so this method returns a finding even if the {@code limits} are exhausted or the explanation
+   * fails; it then names only that operation.
    */
   public Finding ofViolation(
       Operations operations, int completion, Limits limits, BiConsumer<Integer, Long> shrunk) {
@@ -70,6 +71,34 @@ public final class KeyEvidence {
             limits.clock().getAsLong() + SHRINK_TIME.toNanos(),
             limits.deadlineNanos() + GRACE.toNanos());
     Limits keyLimits = new Limits(deadlineNanos, limits.memoryBytes(), limits.clock());
+    try {
+      return explain(operations, completion, keyLimits, shrunk);
+    } catch (RuntimeException | AssertionError | StackOverflowError e) {
+      return unexplained(completion, e);
+    }
+  }
+
+  /** Returns a finding that needs neither the model nor the operation's values. */
+  private Finding unexplained(int completion, Throwable failure) {
+    History history = key.history();
+    Witness witness = new Witness(history);
+    int invocation = history.counterpart(completion);
+    String sentence =
+        "the %s of %s at %s is impossible; the explanation failed with %s"
+            .formatted(
+                history.f(invocation), witness.client(invocation), witness.at(invocation), failure);
+    return new Finding(
+            Finding.Severity.VIOLATION,
+            ObjectAnomaly.NO_ORDER,
+            ObjectAnomaly.NO_ORDER.headline(sentence),
+            history.key(invocation),
+            List.of(history.place(invocation), history.place(completion)),
+            List.of())
+        .withImpossibleEvent(history.place(completion));
+  }
+
+  private Finding explain(
+      Operations operations, int completion, Limits keyLimits, BiConsumer<Integer, Long> shrunk) {
     try {
       if (!keyLimits.isTimeUp()
           && key.invocations().length * BYTES_AN_OBJECT <= keyLimits.memoryBytes()) {

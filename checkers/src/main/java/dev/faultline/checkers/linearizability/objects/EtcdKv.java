@@ -1,5 +1,6 @@
 package dev.faultline.checkers.linearizability.objects;
 
+import dev.faultline.checkers.history.EtcdRecord;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.json.JsonWriter;
 import dev.faultline.checkers.linearizability.Call;
@@ -8,12 +9,13 @@ import dev.faultline.checkers.linearizability.operations.ForwardingModel;
 import dev.faultline.checkers.linearizability.operations.ObjectAlgorithm;
 import dev.faultline.checkers.linearizability.operations.Operations;
 import dev.faultline.checkers.linearizability.operations.UnsuitableCallException;
-import java.util.Collections;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +28,17 @@ import org.jspecify.annotations.Nullable;
  *       k, n]}. All must hold, or the transaction is refused with {@code compare-failed};
  *   <li>{@code ["get", k, null]}, which returns {@code ["get", k, [value, version, modRevision]]}.
  *       The third element may also be the bare value, and is {@code null} if the key is absent;
- *   <li>{@code ["put", k, v]} and {@code ["delete", k, null]}.
+ *   <li>{@code ["put", k, v]} and {@code ["delete", k, null]}, which may return the number of
+ *       deleted keys;
+ *   <li>{@code ["range", {start, end, limit, revision}, null]}, which returns {@code {"kvs": [[k,
+ *       value, version, modRevision]], "count": n}}, with null for whatever was not recorded;
+ *   <li>{@code ["compact", revision, null]}. Like a range, it returns {@code "compacted"} or {@code
+ *       "future"} if the revision is unavailable;
+ *   <li>{@code ["grant", lease, null]}, {@code ["attach", k, lease]} after a put, and {@code
+ *       ["revoke", lease, null]}, which deletes the attached keys. Leases never expire, and may
+ *       have been granted before the history;
+ *   <li>{@code ["else", null, null]}. If a condition is false, it returns true, and the operations
+ *       after it are applied instead of those before it.
  * </ul>
  *
  * <p>The operations are applied in list order. A transaction that modifies the store increments the
@@ -38,7 +50,10 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   private static final String TXN = "txn";
   static final String GET = "get";
   static final String PUT = "put";
-  private static final String DELETE = "delete";
+  static final String DELETE = "delete";
+  static final String RANGE = "range";
+  static final String REVOKE = "revoke";
+  private static final String ELSE = "else";
   private static final Set<String> WORDS =
       Set.of(GET, PUT, DELETE, "if-value", "if-version", "if-mod");
   private static final int PARTS = 3;
@@ -46,18 +61,34 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   /** The value and metadata of an existing key. */
   public record Entry(Json value, long version, long modRevision) {}
 
-  /** The state of the store. The initial store is empty and has revision 1. */
-  public record Store(long revision, Map<Json, Entry> entries) {}
+  /**
+   * The state of the store. The initial store is empty and has revision 1. The collections must not
+   * be modified.
+   *
+   * @param leases the lease of each key that has one
+   * @param compacted the revision of the last compaction, or -1
+   */
+  public record Store(
+      long revision,
+      Map<Json, Entry> entries,
+      Map<Json, Json> leases,
+      Set<Json> revoked,
+      long compacted,
+      @Nullable EtcdUndoLog undoLog) {}
 
   /** One condition or operation of a transaction, as requested or as returned. */
   public record Part(String word, Json key, Json value) {
 
     boolean changes() {
-      return word.equals(PUT) || word.equals(DELETE);
+      return isOperation() && !word.equals(GET) && !word.equals(RANGE);
     }
 
     boolean isCondition() {
-      return !changes() && !word.equals(GET);
+      return word.startsWith("if-");
+    }
+
+    boolean isOperation() {
+      return !isCondition() && !word.equals(ELSE);
     }
   }
 
@@ -68,7 +99,7 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
   @Override
   public Store initial() {
-    return new Store(1, Map.of());
+    return new Store(1, Map.of(), Map.of(), Set.of(), -1, null);
   }
 
   @Override
@@ -84,41 +115,53 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
   @Override
   public @Nullable Store step(Store store, Call call) {
+    return step(store, call, /* keepsPast= */ true);
+  }
+
+  private static @Nullable Store step(Store store, Call call, boolean keepsPast) {
     List<Part> parts = parts(call);
     boolean holds = parts.stream().allMatch(part -> holds(store, part));
-    if (holds == (call.answer() == Call.Answer.REFUSED)) {
-      return null;
-    }
-    if (!holds) {
-      return store;
+    if (call.answer() == Call.Answer.REFUSED) {
+      return holds ? null : store;
     }
     List<Part> answers = answers(call);
-    Map<Json, Entry> entries = new HashMap<>(store.entries());
-    boolean changed = false;
-    for (int i = 0; i < parts.size(); i++) {
-      Part part = parts.get(i);
-      Entry before = entries.get(part.key());
-      switch (part.word()) {
-        case PUT -> {
-          long version = before == null ? 1 : before.version() + 1;
-          entries.put(part.key(), new Entry(part.value(), version, store.revision() + 1));
-          changed = true;
-        }
-        case DELETE -> changed |= entries.remove(part.key()) != null;
-        case GET -> {
-          if (!answers.isEmpty() && !isSeen(before, answers.get(i).value())) {
-            return null;
-          }
-        }
-        default -> {} // A condition, already checked above.
+    if (call.answer() == Call.Answer.OK
+        ? holds == tookElse(answers)
+        : !holds && elseIndex(parts) == parts.size()) {
+      return null;
+    }
+    List<Part> steps = branch(parts, !holds);
+    List<Part> results = branch(answers, !holds);
+    EtcdTransaction transaction = new EtcdTransaction(store, keepsPast);
+    for (int i = 0; i < steps.size(); i++) {
+      if (steps.get(i).isOperation()
+          && !transaction.apply(steps.get(i), answers.isEmpty() ? null : results.get(i).value())) {
+        return null;
       }
     }
-    Store after =
-        changed ? new Store(store.revision() + 1, Collections.unmodifiableMap(entries)) : store;
+    Store after = transaction.commit();
     Json reported = revision(call);
     return reported instanceof Json.Null || reported.equals(Json.of(after.revision()))
         ? after
         : null;
+  }
+
+  private static int elseIndex(List<Part> parts) {
+    int index = 0;
+    while (index < parts.size() && !parts.get(index).word().equals(ELSE)) {
+      index++;
+    }
+    return index;
+  }
+
+  private static boolean tookElse(List<Part> answers) {
+    int index = elseIndex(answers);
+    return index < answers.size() && answers.get(index).value().equals(Json.of(true));
+  }
+
+  private static List<Part> branch(List<Part> parts, boolean otherwise) {
+    int index = elseIndex(parts);
+    return otherwise ? parts.subList(index, parts.size()) : parts.subList(0, index);
   }
 
   @Override
@@ -146,8 +189,9 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     if (!(revision(call) instanceof Json.Int(long revision))) {
       return null;
     }
-    List<Part> parts = parts(call);
-    List<Part> answers = answers(call);
+    List<Part> all = answers(call);
+    List<Part> parts = branch(parts(call), tookElse(all));
+    List<Part> answers = branch(all, tookElse(all));
     Map<Json, Json> seen = new HashMap<>();
     for (int i = 0; i < parts.size(); i++) {
       Part part = parts.get(i);
@@ -162,7 +206,10 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
       if (value instanceof Json.Array) {
         return null; // Ambiguous: a list value, or a value with version and revision.
       }
-      if (!part.isCondition()) {
+      if (part.word().equals(REVOKE) && parts.size() > 1) {
+        return null; // It may delete any key that the other steps accessed.
+      }
+      if (WORDS.contains(part.word()) && !part.isCondition()) {
         seen.put(part.key(), value);
       }
     }
@@ -186,19 +233,29 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     }
     if (!isFine(call.argument())) {
       return "the value of a txn must be a list of [\"get\" | \"put\" | \"delete\" | \"if-value\" |"
-          + " \"if-version\" | \"if-mod\", key, value], not "
+          + " \"if-version\" | \"if-mod\", key, value], or of steps for ranges, leases and compaction, not "
           + JsonWriter.toString(call.argument());
     }
     if (call.answer() != Call.Answer.OK) {
       return null;
     }
     Json answer = elements(call.result()).get(1);
-    return isFine(answer) && elements(answer).size() == elements(call.argument()).size()
+    return isFine(answer) && isAnswer(parts(answer), parts(call))
         ? null
         : "a txn must return the list of its operations with their results, not "
             + JsonWriter.toString(answer)
             + " for "
             + JsonWriter.toString(call.argument());
+  }
+
+  private static boolean isAnswer(List<Part> answers, List<Part> parts) {
+    return answers.size() == parts.size()
+        && IntStream.range(0, parts.size())
+            .allMatch(i ->
+                parts.get(i).word().equals(answers.get(i).word())
+                    && parts.get(i).key().equals(answers.get(i).key()))
+        && branch(answers, tookElse(answers)).stream()
+            .allMatch(answer -> !answer.word().equals(RANGE) || EtcdRange.isResult(answer.value()));
   }
 
   private static boolean isFine(Json value) {
@@ -208,7 +265,11 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
                 part instanceof Json.Array(List<Json> words)
                     && words.size() == PARTS
                     && words.getFirst() instanceof Json.Text(String word)
-                    && WORDS.contains(word));
+                    && switch (word) {
+                      case RANGE -> EtcdRange.isQuery(words.get(1));
+                      case "compact" -> words.get(1) instanceof Json.Int;
+                      default -> WORDS.contains(word) || EtcdRecord.STEPS.contains(word);
+                    });
   }
 
   private static boolean holds(Store store, Part part) {
@@ -221,7 +282,7 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
     };
   }
 
-  private static boolean isSeen(@Nullable Entry entry, Json seen) {
+  static boolean isSeen(@Nullable Entry entry, Json seen) {
     return entry == null
         ? seen instanceof Json.Null
         : seen.equals(entry.value()) || entry.equals(entry(seen));
@@ -245,10 +306,12 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
   }
 
   private static List<Part> parts(Json value) {
-    return elements(value).stream()
-        .map(EtcdKv::elements)
-        .map(words -> new Part(((Json.Text) words.get(0)).value(), words.get(1), words.get(2)))
-        .toList();
+    List<Part> parts = new ArrayList<>();
+    for (Json step : elements(value)) {
+      List<Json> words = elements(step);
+      parts.add(new Part(((Json.Text) words.get(0)).value(), words.get(1), words.get(2)));
+    }
+    return parts;
   }
 
   /** Parses the result of a get, or returns null if it has no version and revision. */
@@ -269,10 +332,15 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
    * The store model specialized to a history that reveals, for some revisions, which transaction
    * created them and which values they contained. The search then rejects an indeterminate
    * transaction at the wrong revision immediately, rather than at the next read of the key.
+   *
+   * <p>A read at an old revision is verified when that revision is created. The states therefore
+   * need no undo log, which would keep different orders of the same updates from reaching the same
+   * state.
    */
   static final class SpecializedStore implements ForwardingModel<Store> {
 
     private final EtcdKv model;
+    private final boolean observesCompaction;
     private final Map<Json, Call> makers = new HashMap<>();
 
     /**
@@ -281,16 +349,36 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
      */
     private final Map<Json, Map<Json, Json>> found = new HashMap<>();
 
+    /** The ranges with their results, by the revision that they read. */
+    private final Map<Json, List<Part>> ranges = new HashMap<>();
+
     SpecializedStore(EtcdKv model, List<Call> calls) {
       this.model = model;
+      observesCompaction =
+          calls.stream()
+              .flatMap(call -> answers(call).stream())
+              .anyMatch(answer -> answer.value().equals(EtcdTransaction.COMPACTED));
       Set<Json> put = new HashSet<>();
       calls.forEach(call -> parts(call).forEach(part -> put.add(part.value())));
       for (Call call : calls) {
         Json reported = revision(call);
-        if (parts(call).stream().anyMatch(part -> part.word().equals(PUT))) {
+        List<Part> all = answers(call);
+        List<Part> executed = branch(all, tookElse(all));
+        boolean onlyReads = executed.stream().noneMatch(Part::changes);
+        for (Part answer : executed) {
+          if (answer.word().equals(RANGE) && answer.value() instanceof Json.Obj) {
+            long old = EtcdRange.of(answer.key()).revision();
+            if (old > 0 || onlyReads) {
+              ranges
+                  .computeIfAbsent(old > 0 ? Json.of(old) : reported, unused -> new ArrayList<>())
+                  .add(answer);
+            }
+          }
+        }
+        if (executed.stream().anyMatch(part -> part.word().equals(PUT))) {
           makers.put(reported, call);
-        } else if (model.isReadOnly(call)) {
-          answers(call).stream()
+        } else if (onlyReads) {
+          executed.stream()
               .filter(answer -> answer.word().equals(GET))
               .forEach(answer -> {
                 found(reported, answer);
@@ -301,6 +389,20 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
               });
         }
       }
+    }
+
+    /**
+     * Returns whether {@code call}, which changed no key, has an unknown outcome and can only
+     * forbid later calls. A linearization never needs it, and trying it would double the number of
+     * states.
+     */
+    private boolean onlyRestricts(Call call) {
+      if (call.answer() != Call.Answer.UNKNOWN) {
+        return false;
+      }
+      return parts(call).stream()
+          .allMatch(part ->
+              part.word().equals(REVOKE) || (part.word().equals("compact") && !observesCompaction));
     }
 
     private void found(Json revision, Part answer) {
@@ -319,12 +421,15 @@ public record EtcdKv() implements BuiltInModel<EtcdKv.Store>, ObjectAlgorithm {
 
     @Override
     public @Nullable Store step(Store store, Call call) {
-      Store after = model.step(store, call);
+      Store after = EtcdKv.step(store, call, /* keepsPast= */ false);
       if (after == null || after.revision() == store.revision()) {
-        return after;
+        return after != null && onlyRestricts(call) ? null : after;
       }
       Json revision = Json.of(after.revision());
       return makers.getOrDefault(revision, call).equals(call)
+              && ranges.getOrDefault(revision, List.of()).stream()
+                  .allMatch(
+                      range -> EtcdRange.of(range.key()).returns(after.entries(), range.value()))
               && found.getOrDefault(revision, Map.of()).entrySet().stream()
                   .allMatch(one -> isSeen(after.entries().get(one.getKey()), one.getValue()))
           ? after

@@ -36,7 +36,8 @@ public record NumberRegister(Counter counter) implements BuiltInModel<Json> {
     return new Call(
         known.f(),
         asks ? known.argument() : number(known.argument()),
-        known.answer() == Call.Answer.OK && (asks || isAddition(known))
+        known.answer() == Call.Answer.OK
+                && (asks || (isAddition(known) && !(known.result() instanceof Json.Null)))
             ? number(known.result())
             : known.result(),
         known.answer());

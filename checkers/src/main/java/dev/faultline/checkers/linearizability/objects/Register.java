@@ -52,9 +52,9 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
 
   /**
    * Returns this model specialized to the key whose operations start at {@code invocations}. If the
-   * initial value is {@code FOUND}, it becomes the first value observed, provided that no write of
-   * that value was invoked before the observation completed, and no write at all completed before
-   * the observation was invoked. Otherwise it becomes null.
+   * initial value is {@code FOUND}, it becomes the first value observed such that no write of that
+   * value was invoked before the observation completed, and no write at all completed before the
+   * observation was invoked. Otherwise it becomes null.
    *
    * <p>A system may return an explicit initial value, such as an empty string, for an absent key.
    * {@code delete} therefore restores such an initial value, unless some read returned null.
@@ -87,12 +87,15 @@ public record Register(String name, boolean withCas, Json initial, Json deleted)
       }
     }
     finds.sort(Comparator.comparingInt(Operation::completion));
-    Json first = finds.isEmpty() ? null : access(finds.getFirst().call()).needs();
-    return first != null
-            && finds.getFirst().invocation() < changed
-            && written.getOrDefault(first, Operation.NEVER) > finds.getFirst().completion()
-        ? new Register(name, withCas, first)
-        : new Register(name, withCas, Json.NULL);
+    for (Operation find : finds) {
+      Json value = access(find.call()).needs();
+      if (value != null
+          && find.invocation() < changed
+          && written.getOrDefault(value, Operation.NEVER) > find.completion()) {
+        return new Register(name, withCas, value);
+      }
+    }
+    return new Register(name, withCas, Json.NULL);
   }
 
   private static boolean deletes(History history, int[] invocations) {

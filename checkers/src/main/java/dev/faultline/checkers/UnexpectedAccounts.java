@@ -1,0 +1,58 @@
+package dev.faultline.checkers;
+
+import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.history.Synonyms;
+import dev.faultline.checkers.json.Json;
+import dev.faultline.checkers.json.JsonWriter;
+import dev.faultline.checkers.json.Members;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds an account that appears during a bank test although no transfer names it. The bank model
+ * checks only the balances, and cannot tell whether the account should exist.
+ */
+final class UnexpectedAccounts {
+  private final Set<String> banksRead = new HashSet<>();
+  private final Set<String> expected = new HashSet<>();
+  private @Nullable String unexpected;
+  private boolean hasOtherOperations;
+  private boolean hasTransfers;
+
+  void see(EventType type, String f, String key, Json value) {
+    hasOtherOperations =
+        hasOtherOperations || !(f.equals("transfer") || Synonyms.usual(f).equals("read"));
+    if (hasOtherOperations || !(value instanceof Json.Obj(Map<String, Json> members))) {
+      return;
+    }
+    if (f.equals("transfer")) {
+      hasTransfers = true;
+      for (String side : List.of("from", "to")) {
+        Json account = Members.member(value, side);
+        expected.add(
+            account instanceof Json.Text(String name) ? name : JsonWriter.toString(account));
+      }
+    } else if (type == EventType.OK && !members.isEmpty()) {
+      boolean isFirst = banksRead.add(key);
+      members.forEach((account, unused) -> {
+        if (expected.add(account) && !isFirst && unexpected == null) {
+          unexpected = account;
+        }
+      });
+    }
+  }
+
+  /** Returns the reason why the history cannot be VALID, if there is one. */
+  Optional<String> problem() {
+    return unexpected == null || hasOtherOperations || !hasTransfers
+        ? Optional.empty()
+        : Optional.of(
+            "a read returned account "
+                + unexpected
+                + ", which the first read lacks and no earlier transfer names; the history does not show whether it should exist");
+  }
+}

@@ -1,0 +1,103 @@
+package dev.faultline.checkers.history;
+
+import dev.faultline.checkers.json.Json;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+
+/**
+ * Turns operations with call and return times into a sequence of events. Events with equal times
+ * are concurrent, and overlapping operations of one client get separate processes.
+ */
+final class OperationTimeline {
+  /** The return time of an operation that never returned. */
+  static final long NEVER = Long.MAX_VALUE;
+
+  private static final class Client {
+    final String name;
+    final Deque<Integer> idleProcesses = new ArrayDeque<>();
+
+    Client(Json name) {
+      this.name = Objects.requireNonNullElse(IndependentKeys.name(name), "0");
+    }
+  }
+
+  /** An operation. Its invocation has the function and key of its completion. */
+  private record Operation(Client client, long call, long end, Json argument, Event completion) {
+    Event invocation(int process, long origin) {
+      return new Event(
+          call - origin,
+          process,
+          EventType.INVOKE,
+          completion.f(),
+          completion.key(),
+          argument,
+          null,
+          null,
+          null);
+    }
+  }
+
+  private record Pending(long end, int index, int process) implements Comparable<Pending> {
+    @Override
+    public int compareTo(Pending other) {
+      return end == other.end ? Integer.compare(index, other.index) : Long.compare(end, other.end);
+    }
+  }
+
+  private final Map<Json, Client> clients = new LinkedHashMap<>();
+  private final List<Operation> operations = new ArrayList<>();
+
+  void add(Json client, long call, long end, OperationRecords.Outcome outcome) {
+    operations.add(
+        new Operation(
+            clients.computeIfAbsent(client, Client::new),
+            call,
+            end,
+            outcome.invocation().value(),
+            outcome.completion()));
+  }
+
+  /** Passes all events to {@code sink} in the order of their times. */
+  void forEachEvent(Consumer<Event> sink) {
+    operations.sort((first, second) -> Long.compare(first.call(), second.call()));
+    long origin = operations.isEmpty() ? 0 : Math.min(0, operations.getFirst().call());
+    ProcessNames processes = new ProcessNames();
+    for (Client client : clients.values()) {
+      // Reserve the clients' own numbers before assigning additional processes.
+      client.idleProcesses.clear();
+      client.idleProcesses.add(
+          processes.knows(client.name) ? processes.unnamed() : processes.number(client.name));
+    }
+    PriorityQueue<Pending> pending = new PriorityQueue<>();
+    for (int i = 0; i < operations.size(); i++) {
+      Operation operation = operations.get(i);
+      completeBefore(operation.call(), pending, origin, sink);
+      Integer idle = operation.client().idleProcesses.poll();
+      int process = idle == null ? processes.unnamed() : idle;
+      sink.accept(operation.invocation(process, origin));
+      if (operation.end() != NEVER) {
+        pending.add(new Pending(operation.end(), i, process));
+      }
+    }
+    completeBefore(NEVER, pending, origin, sink);
+  }
+
+  private void completeBefore(
+      long time, PriorityQueue<Pending> pending, long origin, Consumer<Event> sink) {
+    while (!pending.isEmpty() && pending.element().end() < time) {
+      Pending next = pending.remove();
+      Operation operation = operations.get(next.index());
+      sink.accept(operation.completion().by(next.process(), next.end() - origin));
+      if (operation.completion().type() != EventType.INFO) {
+        operation.client().idleProcesses.add(next.process());
+      }
+    }
+  }
+}
