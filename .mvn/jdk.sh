@@ -3,6 +3,7 @@
 #   jdk_find NAME MIN [java]   Exports JAVA_HOME. Keeps its value if that is a JDK of version MIN or later. Otherwise
 #                              picks the newest JDK in the usual installation directories, or else the one on the PATH.
 #                              With `java`, a JRE is accepted too. NAME is the prefix of the error message.
+#                              Sets jdk_newest to the version, as jdk_version prints it.
 #   jdk_flags                  Prints the flags common to all Faultline JVMs, if the JVM in JAVA_HOME supports them.
 
 # Maven stores its downloads in the home directory, but cron and systemd may leave HOME unset.
@@ -23,17 +24,32 @@ esac
 
 # jdk_version DIRECTORY: prints the Java version as a number (25000003 for 25.0.3), or nothing if there is no Java.
 jdk_version() {
+  jdk_read_version "$1"
+  echo "$jdk_number"
+}
+
+# jdk_read_version DIRECTORY: sets jdk_number to that number. It starts no process, because every command waits for it.
+jdk_read_version() {
+  jdk_number=
   [ -x "$1/bin/${jdk_program:-java}" ] && [ -r "$1/release" ] || return 0
-  sed -n 's/^JAVA_VERSION="\([0-9]*\)[^0-9"]*\([0-9]*\)[^0-9"]*\([0-9]*\).*/\1 \2 \3/p' "$1/release" | {
-    read -r jdk_feature jdk_interim jdk_update || :
-    echo $((${jdk_feature:-0} * 1000000 + ${jdk_interim:-0} * 1000 + ${jdk_update:-0}))
-  }
+  while IFS='="' read -r jdk_name _ jdk_text _ || [ -n "$jdk_name" ]; do
+    [ "$jdk_name" = JAVA_VERSION ] || continue
+    jdk_text=${jdk_text%%[!0-9.]*}.0.0.
+    jdk_number=0
+    for _ in feature interim update; do
+      jdk_part=${jdk_text%%.*}
+      jdk_number=$((jdk_number * 1000 + ${jdk_part:-0}))
+      jdk_text=${jdk_text#*.}
+    done
+    break
+  done <"$1/release"
 }
 
 # jdk_consider DIRECTORY: selects the directory if it holds the newest suitable Java seen so far.
 jdk_consider() {
   [ -n "$1" ] || return 0
-  jdk_here=$(jdk_version "$1")
+  jdk_read_version "$1"
+  jdk_here=$jdk_number
   case $jdk_here in
     '') return 0 ;;
     2500000[0-2]) jdk_unfit=" (not 25.0.0 to 25.0.2, which corrupt memory: JDK-8377811)" ;; # The GC may move pinned objects.

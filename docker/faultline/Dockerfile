@@ -10,7 +10,8 @@ ENV PATH=/opt/faultline:${PATH} \
     FAULTLINE_STATE=/tmp/faultline
 # The first start creates the JVM's AOT caches with a short training run. Do it now: the cache directory is not writable
 # for the user that the container runs as.
-RUN faultline list models >/dev/null && ls /opt/cache/faultline/*/node-*.aot && rm -rf /tmp/* && mkdir -m 1777 /work
+RUN faultline list models >/dev/null && faultline check --help >/dev/null && \
+    ls /opt/cache/faultline/*/node-*.aot && rm -rf /tmp/* && mkdir -m 1777 /work
 WORKDIR /work
 USER 1000:1000
 ENTRYPOINT ["faultline"]

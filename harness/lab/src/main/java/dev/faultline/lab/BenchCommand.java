@@ -22,6 +22,7 @@ import picocli.CommandLine.Spec;
     description = "Benchmark Faultline itself.",
     subcommands = {
       CheckBenchmark.class,
+      CommandBenchmark.class,
       ElleBenchmark.class,
       EnduranceBenchmark.class,
       BenchCommand.Generate.class,
@@ -38,7 +39,7 @@ public final class BenchCommand implements Runnable, MaintainersCommand {
   public void run() {
     throw new ParameterException(
         spec.commandLine(),
-        "missing benchmark; choose check, elle, simulation, unmodified, linux, server, endurance"
+        "missing benchmark; choose check, command, elle, simulation, unmodified, linux, server, endurance"
             + " or generate");
   }
 

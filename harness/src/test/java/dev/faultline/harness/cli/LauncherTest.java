@@ -103,6 +103,19 @@ class LauncherTest {
   }
 
   @Test
+  void checkCreatesItsOwnCacheOnce() throws Exception {
+    script(
+        jdk.resolve("bin/java"),
+        JAVA
+            + "for word; do case $word in -XX:AOTCacheOutput=*) echo cache >\"${word#*=}\";; esac; done\n");
+    Map<String, String> withCache = Map.of("FAULTLINE_NO_AOT", "");
+    assertThat(start(launcher, withCache, "check").output()).contains("creating the JVM");
+    assertThat(start(launcher, withCache, "check").output())
+        .doesNotContain("creating the JVM")
+        .containsPattern("<-XX:AOTCache=.*/check-\\w+\\.aot>");
+  }
+
+  @Test
   void aReleaseRunsItsOwnJarsAndWritesNothingBesideItself() throws Exception {
     Files.move(installed.resolve("harness/target/dist/lib"), installed.resolve("lib"));
     List<Path> before = files(installed);
