@@ -1,6 +1,7 @@
 package dev.faultline.results;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AtomicMoveNotSupportedException;
@@ -15,6 +16,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The directory of one run: {@code <base>/<time>-<name>/}, with the time in UTC.
@@ -243,5 +245,19 @@ public record RunDirectory(Path path) {
       target = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     }
     return target.matches("\\d{4}-\\d\\d-\\d\\dT[\\d-]+Z-[^/\\n]+");
+  }
+
+  /** Copies the files that {@code target} does not have yet. Symbolic links are not followed. */
+  public void copyTo(Path target) throws IOException {
+    try (Stream<Path> files = Files.walk(path)) {
+      for (Path file : files.toList()) { // Directories precede their contents.
+        Path copy = target.resolve(path.relativize(file).toString());
+        if (!Files.exists(copy, LinkOption.NOFOLLOW_LINKS)) {
+          Files.copy(file, copy, LinkOption.NOFOLLOW_LINKS);
+        }
+      }
+    } catch (UncheckedIOException e) { // A directory that cannot be read.
+      throw e.getCause();
+    }
   }
 }

@@ -226,6 +226,7 @@ final class HuntCommand extends FaultlineCommand {
       keep(restarted, out);
       return execute(restarted, time);
     }
+    begun.record().recordRequestedFaults(given);
     boolean isNew = begun.record().totals().runs() == 0;
     if (isNew) {
       begun.record().recordFingerprint(fingerprint);
@@ -446,7 +447,7 @@ final class HuntCommand extends FaultlineCommand {
       mixinStandardHelpOptions = true,
       description = {
         "Merge the shards of a hunt that was split with --shard.",
-        "Only the hunt.json of each shard is needed. The shortest run of each kind of finding is reproduced on this machine. The exit code is that of the whole hunt, or 2 if it found nothing and a shard is missing."
+        "Only the shards' directories are needed. The shortest run of each kind of finding is copied, or else reproduced if the system is on this machine. The exit code is that of the whole hunt, or 2 if it found nothing and a shard is missing."
       },
       footer = {"Examples:", "  faultline hunt merge shard-1 shard-2 --out results/merged"})
   static final class HuntMergeCommand extends FaultlineCommand {
@@ -486,8 +487,15 @@ final class HuntCommand extends FaultlineCommand {
       }
       HuntFile whole = HuntFile.merge(parts);
       whole.follow(out);
-      GivenOptions given = ScenarioOptions.given(whole.options(), whole.scenario().orElse(null));
-      if (PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
+      try {
+        whole.copyRuns(parts, Files.createDirectories(out));
+      } catch (IOException e) {
+        throw new NotKeptException("hunt", out, e);
+      }
+      boolean repeatsRuns =
+          whole.record().findings().stream().anyMatch(finding -> finding.kept() == null);
+      GivenOptions given = optionsIfRunnable(whole, repeatsRuns);
+      if (given != null && repeatsRuns && PatchedJvmCommand.isNeededFor(Scenario.resolve(given))) {
         return PatchedJvmCommand.run(spec);
       }
       keep(whole, out);
@@ -498,6 +506,24 @@ final class HuntCommand extends FaultlineCommand {
       ShardOptions.reportMissing(missing, new RunOutput(err()));
       return ExitCode.worst(List.of(code, missing.isEmpty() ? ExitCode.VALID : ExitCode.UNKNOWN))
           .status();
+    }
+
+    /** Returns the options of the hunt, or null if this machine lacks its system. */
+    private @Nullable GivenOptions optionsIfRunnable(HuntFile hunt, boolean repeatsRuns)
+        throws IOException {
+      try {
+        GivenOptions given = ScenarioOptions.given(hunt.options(), hunt.scenario().orElse(null));
+        var unused = RunSetup.askSimulator(Scenario.resolve(given), Simulator::runsPrograms);
+        return given;
+      } catch (UserError e) {
+        if (repeatsRuns) {
+          new RunOutput(err())
+              .note(
+                  "some findings have no report, because their runs cannot be repeated here: "
+                      + e.getMessage());
+        }
+        return null;
+      }
     }
   }
 }

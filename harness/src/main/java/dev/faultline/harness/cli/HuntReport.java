@@ -36,10 +36,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Ends a hunt: stores and shows the shortest run of each kind of finding, then the summary.
  *
+ * @param given the options of all runs; null if shards are merged without their system
  * @param runs the directory in which the hunt and its runs are stored
  * @param limits the options to add to the command that continues the hunt
  * @param isInHurry whether there is no time to repeat a run that was not stored
@@ -48,7 +50,7 @@ import java.util.SequencedMap;
 record HuntReport(
     FaultlineCommand command,
     HuntFile hunt,
-    GivenOptions given,
+    @Nullable GivenOptions given,
     Path runs,
     List<String> limits,
     boolean isInHurry,
@@ -60,7 +62,10 @@ record HuntReport(
    * @param regressions where to add the runs with violations, unless the bug was injected
    */
   ExitCode show(RegressionFile regressions) throws IOException {
-    boolean isInjected = given.text(ClusterSettings.DEVIATION).isPresent();
+    boolean isInjected =
+        given == null
+            ? hunt.options().containsKey(ClusterSettings.DEVIATION)
+            : given.text(ClusterSettings.DEVIATION).isPresent();
     listOthers();
     List<HuntSummary.Finding> findings = new ArrayList<>();
     // Violations come last, and the first one found very last, so that it becomes 'latest'.
@@ -72,12 +77,14 @@ record HuntReport(
         note(finding, regressions);
       }
     }
-    Scenario common = Scenario.resolve(given);
+    Scenario common = given == null ? null : Scenario.resolve(given);
     List<String> points =
-        RunSetup.isSimulatedInProcess(common)
+        common != null && RunSetup.isSimulatedInProcess(common)
             ? RunSetup.askSimulator(common, Simulator::coveragePoints)
             : List.of();
-    HuntSummary summary = new HuntSummary(hunt, points, findings, hunt.record().evidenceGap(given));
+    Optional<String> gap =
+        given == null ? hunt.record().evidenceGap() : hunt.record().evidenceGap(given);
+    HuntSummary summary = new HuntSummary(hunt, points, findings, gap);
     if (json) {
       command.print(JsonFiles.text(summary.document()));
       return summary.exitCode();
@@ -85,7 +92,7 @@ record HuntReport(
     List<String> lines = new ArrayList<>(summary.statistics());
     if (hunt.record().totals().broken() == 0) {
       new CodeFile(runs).summary().ifPresent(text -> lines.add("code coverage: " + text));
-      if (!isInjected && RunSetup.ask(common, RaftSystem.class::isInstance)) {
+      if (!isInjected && common != null && RunSetup.ask(common, RaftSystem.class::isInstance)) {
         DetectionRates rates = DetectionRates.measured();
         lines.add(
             "a hunt of this length typically finds %s of the server's %s injectable bugs"
@@ -223,6 +230,9 @@ record HuntReport(
    */
   private Optional<RunDirectory> repeat(HuntFinding finding, List<String> again)
       throws IOException {
+    if (given == null) {
+      return Optional.empty();
+    }
     GivenOptions own = GivenOptions.ofOptions(finding.options());
     Scenario scenario = Scenario.resolve(finding.number() == 0 ? own : given.overlaidWith(own));
     try (RunSetup preparation = RunSetup.of(scenario, runs, again)) {
@@ -239,10 +249,22 @@ record HuntReport(
       SequencedMap<ScenarioKey<?>, String> options = new LinkedHashMap<>(hunt.options());
       options.keySet().removeAll(finding.options().keySet());
       options.putAll(finding.options());
-      try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
-        regressions.add(options, ProgramChecksums.of(setup.request()).id(), finding.summary());
-      }
+      regressions.add(options, build(finding, options), finding.summary());
       printLabelled("added to", regressions.path().toString());
+    }
+  }
+
+  /** Returns the identifier of the programs that had the finding; empty if it is unknown. */
+  private String build(HuntFinding finding, Map<ScenarioKey<?>, String> options)
+      throws IOException {
+    if (finding.kept() != null) {
+      return ProgramChecksums.read(new RunDirectory(Path.of(finding.kept()))).id();
+    }
+    if (given == null) {
+      return "";
+    }
+    try (RunSetup setup = RunSetup.of(Scenario.resolve(GivenOptions.ofOptions(options)))) {
+      return ProgramChecksums.of(setup.request()).id();
     }
   }
 }

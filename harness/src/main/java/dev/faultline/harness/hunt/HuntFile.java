@@ -11,6 +11,7 @@ import dev.faultline.harness.UserError;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.results.JsonFiles;
+import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.Shard;
 import java.io.IOException;
@@ -113,6 +114,32 @@ public record HuntFile(
         Shard.WHOLE,
         whole,
         furthest.leads);
+  }
+
+  /**
+   * Copies the stored run of each finding of this merged hunt into {@code out}. A shard recorded a
+   * path on its own machine, so the run is looked up by name in the shard's directory.
+   */
+  public void copyRuns(Map<Path, HuntFile> shards, Path out) throws IOException {
+    for (HuntFinding finding : List.copyOf(record.findings())) {
+      String stored = finding.kept();
+      if (stored == null) {
+        continue;
+      }
+      record.replace(finding.storedIn(null));
+      String name = String.valueOf(Path.of(stored).getFileName());
+      for (Map.Entry<Path, HuntFile> shard : shards.entrySet()) {
+        RunDirectory source = new RunDirectory(shard.getKey().resolve(name));
+        boolean ranIt =
+            shard.getValue().record.findings().stream()
+                .anyMatch(own -> own.number() == finding.number());
+        if (ranIt && Files.exists(source.scenarioYaml())) {
+          Path copy = out.resolve(name + "-shard-" + shard.getValue().part.number());
+          source.copyTo(copy);
+          record.replace(finding.storedIn(copy.toString()));
+        }
+      }
+    }
   }
 
   /**

@@ -90,6 +90,12 @@ public record HuntFinding(
         run.triage().open().map(open -> Map.of(open.shortName(), open.scope())).orElse(Map.of()));
   }
 
+  /** Returns this finding with its run stored in {@code directory}, or nowhere if that is null. */
+  HuntFinding storedIn(@Nullable String directory) {
+    return new HuntFinding(
+        kind, broken, summary, number, options, events, runs, directory, beside, others, ids);
+  }
+
   /** Merges this finding with another of the same kind. */
   HuntFinding and(HuntFinding other) {
     boolean isShorter = other.events < events || (other.events == events && other.number < number);

@@ -114,6 +114,11 @@ public final class HuntRecord {
   @JsonInclude(JsonInclude.Include.NON_EMPTY)
   private SortedSet<String> broadAcceptances = new TreeSet<>();
 
+  /** The kinds of fault that must take effect; null in hunts that older releases stored. */
+  @JsonProperty(isRequired = OptBoolean.FALSE)
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  private @Nullable List<String> requestedFaults;
+
   private SiteCoverage callSites = new SiteCoverage();
 
   /** Creates an empty record. */
@@ -192,6 +197,7 @@ public final class HuntRecord {
   void add(HuntRecord other) {
     totals = totals.and(other.totals);
     fingerprint = fingerprint == null ? other.fingerprint : fingerprint;
+    requestedFaults = requestedFaults == null ? other.requestedFaults : requestedFaults;
     tested = other.tested == null ? tested : evidence().and(other.tested);
     counted = other.counted == null ? counted : exercised().and(other.counted);
     figures.add(other.figures);
@@ -249,11 +255,33 @@ public final class HuntRecord {
     if (foundInjectedBug || (tested == null && totals.runs() > 0)) {
       return Optional.empty();
     }
-    return evidence()
-        .gap(
-            given.text(FaultSettings.FAULTS).isEmpty()
-                ? List.of()
-                : Scenario.resolve(given).faults().requestedKinds());
+    return evidence().gap(faultsOf(given));
+  }
+
+  /** Like {@link #evidenceGap(GivenOptions)}, for the faults that were recorded. */
+  public Optional<String> evidenceGap() {
+    if (tested == null && totals.runs() > 0) {
+      return Optional.empty();
+    }
+    return requestedFaults == null
+        ? Optional.of("an earlier release ran these shards; merge them where the system is built")
+        : evidence().gap(requestedFaults);
+  }
+
+  /** Records the faults that {@code given} asks for, so that a merge needs no system file. */
+  public void recordRequestedFaults(GivenOptions given) {
+    requestedFaults = faultsOf(given);
+  }
+
+  private static List<String> faultsOf(GivenOptions given) {
+    return given.text(FaultSettings.FAULTS).isEmpty()
+        ? List.of()
+        : Scenario.resolve(given).faults().requestedKinds();
+  }
+
+  /** Replaces the finding of the same kind. */
+  void replace(HuntFinding finding) {
+    findings.put(finding.kind(), finding);
   }
 
   /** Returns whether the runs so far are known to have had another fingerprint. */

@@ -1,9 +1,9 @@
 package dev.faultline.results.campaign;
 
+import dev.faultline.results.RunDirectory;
 import dev.faultline.results.StoredResultsException;
 import dev.faultline.results.campaign.CampaignDirectory.Kept;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -15,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,13 +130,6 @@ public record CampaignMerge(List<Kept> parts) {
           "%s names a run outside of its own directory: %s. It was not written by Faultline."
               .formatted(from, run));
     }
-    try (Stream<Path> files = Files.walk(source)) {
-      for (Path file : files.toList()) { // Directories precede their contents.
-        Path copy = target.resolve(source.relativize(file).toString());
-        Files.copy(file, copy, LinkOption.NOFOLLOW_LINKS);
-      }
-    } catch (UncheckedIOException e) { // A directory that cannot be read.
-      throw e.getCause();
-    }
+    new RunDirectory(source).copyTo(target);
   }
 }
