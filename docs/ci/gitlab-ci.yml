@@ -47,7 +47,7 @@ faultline-merge:
   script:
     - code=0
     - /tmp/faultline/faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 2GB || code=$?
-    - if [ "$code" -le 2 ]; then cp -rL faultline-results/latest campaign; fi
+    - if [ "$code" -le 2 ]; then cp -R faultline-results/latest/. campaign; fi
     - exit "$code"
   artifacts:
     when: always

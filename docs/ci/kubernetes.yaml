@@ -6,9 +6,11 @@
 #   kubectl create -f kubernetes.yaml
 #
 # When the Job is complete, merge the shards on a machine that mounts the same volume. The merge reports the verdict and
-# writes faultline-results/latest/junit.xml for your CI server. Remove the shards before the next night:
+# writes faultline-results/latest/junit.xml for your CI server. This script also removes the merged shards:
 #
-#   faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 20GB; [ $? -gt 2 ] || rm -r shards
+#   faultline campaign merge shards/* --out faultline-results --keep 14 --keep-size 20GB && code=0 || code=$?
+#   [ "$code" -gt 2 ] || rm -r shards
+#   exit "$code"
 apiVersion: batch/v1
 kind: Job
 metadata:

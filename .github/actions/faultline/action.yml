@@ -47,7 +47,8 @@ runs:
         FAIL_ON_VERDICT: ${{ inputs.fail-on-verdict }}
       run: bash "$GITHUB_ACTION_PATH/run.sh" "$GITHUB_ACTION_PATH/../../../faultline"
     - uses: actions/upload-artifact@v4
-      if: ${{ !cancelled() && steps.run.outputs.results != '' }}
+      if: ${{ !cancelled() && steps.run.outputs.upload != '' }}
       with:
         name: ${{ inputs.artifact }}
-        path: ${{ steps.run.outputs.results }}
+        path: ${{ steps.run.outputs.upload }}
+        include-hidden-files: true # Nodes may have such data files.
