@@ -67,6 +67,10 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-commons</artifactId>
       <scope>provided</scope>
@@ -185,6 +189,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <excludes>
+            <exclude>**/*$*</exclude>
+            <!-- Run by .ci/combinations. -->
+            <exclude>**/CombinationsIT.java</exclude>
+          </excludes>
           <!-- The checkout root, which the launcher normally sets. Needed to find the Docker image sources. -->
           <systemPropertyVariables>
             <faultline.home>${project.basedir}/../..</faultline.home>

@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# Copies these files into a directory, and makes a correct and a broken build of each system there.
+# Usage: build.sh DIRECTORY JAVA_HOME [images]
+set -euo pipefail
+cp -r "$(dirname "$0")/." "$1"
+cd "$1"
+chmod +x commands/*
+"$2/bin/javac" --release 21 Store.java
+
+# image NAME BASE INSTRUCTION... builds faultline-test/NAME for the current build. It never pulls the base.
+image() {
+  [ "$2" = scratch ] || docker image inspect "$2" >/dev/null || { echo "run docker/build-images first"; exit 1; }
+  printf '%s\n' "FROM $2" "${@:3}" >"$build/Dockerfile"
+  docker build -q -t "faultline-test/$1:$build" "$build"
+}
+
+builds=(correct broken)
+for broken in 0 1; do
+  build=${builds[broken]}
+  mkdir "$build"
+  cc -static -DBROKEN=$broken -o "$build/store" store.c
+  cc -static -DBROKEN=$broken -DETCD="\"$(command -v etcd)\"" -o "$build/etcd" etcd.c
+  cp Store.class "$build"
+  sed "s/BROKEN/$broken/" java.yaml >"$build/java.yaml"
+  [ "${3:-}" = images ] || continue
+
+  cc -static -DBROKEN=$broken -DETCD='"/usr/local/bin/etcd"' -o "$build/etcd-in-image" etcd.c
+  image store scratch 'COPY store /' 'ENTRYPOINT ["/store"]'
+  image etcd faultline/etcd:latest 'COPY etcd-in-image /wrapper/etcd' 'ENV PATH=/wrapper'
+  image java faultline/raft-server:latest 'COPY Store.class /store/' \
+    "ENTRYPOINT [\"java\", \"-XX:TieredStopAtLevel=1\", \"-cp\", \"/store\", \"Store\", \"$broken\"]"
+done
