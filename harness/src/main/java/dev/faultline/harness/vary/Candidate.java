@@ -12,7 +12,9 @@ import dev.faultline.harness.scenario.ScenarioKey;
 import dev.faultline.harness.scenario.SimulatorFaultOptions;
 import dev.faultline.harness.scenario.SimulatorFeature;
 import dev.faultline.harness.scenario.SystemChoice;
+import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.nemeses.PlanException;
+import dev.faultline.nemeses.fault.StandardFault;
 import dev.faultline.nemeses.plan.FaultPlan;
 import dev.faultline.nemeses.plan.FaultStep;
 import dev.faultline.nemeses.plan.PlanJson;
@@ -138,7 +140,11 @@ public record Candidate(GivenOptions options, FaultPlan plan) {
       Optional<String> text = options.text(key);
       boolean isStandard =
           text.isEmpty() || (text.get().equals(key.defaultText()) && ofSystem.text(key).isEmpty());
-      if (!isStandard && !OMITTED_KEYS.contains(key) && scenario.unused(List.of(key)).isEmpty()) {
+      boolean isUnused =
+          !scenario.unused(List.of(key)).isEmpty()
+              || (key.equals(UpgradeSettings.UPGRADE_TO)
+                  && !plan.kinds().contains(StandardFault.UPGRADE));
+      if (!isStandard && !OMITTED_KEYS.contains(key) && !isUnused) {
         words.addAll(key.arguments(text.get()));
       }
     }

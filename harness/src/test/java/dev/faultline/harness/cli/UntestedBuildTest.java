@@ -250,6 +250,17 @@ class UntestedBuildTest {
   }
 
   @Test
+  void aLoneNodeIsNotAskedToRemoveItself() {
+    Ran ran =
+        start(
+            "run --cluster=simulated --nodes=1 --workload=set --keys=1 --concurrency=2 --rate=30 --duration=500ms"
+                + " --faults=none --heartbeat=20ms --election=200ms --seed=0x146c66635ea87a41"
+                + " --with=idle-clients,concurrent-reconfiguration");
+
+    assertThat(ran.status()).as(ran.out()).isZero();
+  }
+
+  @Test
   void twoHuntsCannotShareADirectory() throws IOException {
     try (var unused = LockFile.tryLock(directory.resolve(".hunt.lock")).orElseThrow()) {
       Ran ran = start(HUNT);
