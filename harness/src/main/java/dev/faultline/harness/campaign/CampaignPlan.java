@@ -169,9 +169,7 @@ public final class CampaignPlan {
       if (stronger.containsKey(key)) {
         throw new UserError(
             "--" + key.word(),
-            "cannot be overridden, because the campaign's matrix gives it several values ("
-                + part.where()
-                + ")");
+            "cannot be overridden, because the campaign's matrix sets it (" + part.where() + ")");
       }
     }
     if (runs + cells.size() > MAX_CELLS) {

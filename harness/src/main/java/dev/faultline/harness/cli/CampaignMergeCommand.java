@@ -1,5 +1,6 @@
 package dev.faultline.harness.cli;
 
+import dev.faultline.results.campaign.Campaign;
 import dev.faultline.results.campaign.CampaignComparison;
 import dev.faultline.results.campaign.CampaignDirectory;
 import dev.faultline.results.campaign.CampaignDirectory.Kept;
@@ -9,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -42,6 +44,11 @@ final class CampaignMergeCommand extends FaultlineCommand {
     RunOutput screen = new RunOutput(err());
     CampaignMerge merge = new CampaignMerge(parts);
     Kept merged = merge.into(output.out);
+    ShardOptions.reportMixedBuilds(
+        parts.stream()
+            .flatMap(part -> Stream.ofNullable(part.campaign().inputs()))
+            .map(Campaign.Inputs::build),
+        screen);
     ShardOptions.reportMissing(merge.missing(), screen);
     CampaignComparison comparison =
         new CampaignComparison(merged, output.earlier(merged.campaign(), screen));

@@ -256,7 +256,7 @@ final class HuntCommand extends FaultlineCommand {
       Shard part = begun.part();
       screen.line("hunting with seed " + begun.seed() + (part.whole() ? "" : ", shard " + part));
       if (isNew && part.number() == 1 && given.text(ClusterSettings.DEVIATION).isEmpty()) {
-        new RegressionReplay(hunt, common.cluster(), unmodified)
+        new RegressionReplay(hunt, common, unmodified)
             .replay(new RegressionFile(regressions))
             .ifPresent(screen::line);
       }
@@ -503,6 +503,9 @@ final class HuntCommand extends FaultlineCommand {
           new HuntReport(this, whole, given, out, List.of(), false, json)
               .show(new RegressionFile(regressions));
       List<Shard> missing = Shard.missing(parts.values().stream().map(HuntFile::part).toList());
+      ShardOptions.reportMixedBuilds(
+          parts.values().stream().flatMap(part -> part.record().recordedFingerprint().stream()),
+          new RunOutput(err()));
       ShardOptions.reportMissing(missing, new RunOutput(err()));
       return ExitCode.worst(List.of(code, missing.isEmpty() ? ExitCode.VALID : ExitCode.UNKNOWN))
           .status();

@@ -2,6 +2,7 @@ package dev.faultline.harness.cli;
 
 import dev.faultline.results.campaign.Shard;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -42,5 +43,16 @@ final class ShardOptions {
     return shardIndex != null
         ? command.read("--shard-index", shardIndex, Shard::parseIndex)
         : Shard.WHOLE;
+  }
+
+  /**
+   * Warns of different builds. It is no error, because each shard may have compiled the same
+   * source.
+   */
+  static void reportMixedBuilds(Stream<String> checksums, RunOutput screen) {
+    if (checksums.distinct().count() > 1) {
+      screen.note(
+          "the shards' builds have different checksums; this result holds only if all were built from the same source");
+    }
   }
 }

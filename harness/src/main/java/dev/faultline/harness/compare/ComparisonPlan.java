@@ -126,6 +126,16 @@ public record ComparisonPlan(
    * IgnoredOptions#check()}.
    */
   public List<String> checkOptions(GivenOptions given) {
+    for (ScenarioKey<?> key :
+        List.of(ClusterSettings.PROGRAM, ClusterSettings.IMAGE, ClusterSettings.ARGUMENTS)) {
+      if (given.text(key).isPresent()
+          && given.filePosition(key).isEmpty()
+          && systems.values().stream()
+              .noneMatch(system -> system.in(given).text(key).equals(given.text(key)))) {
+        throw new UserError(
+            "--" + key.word(), "would have no effect: every entry of --systems has its own");
+      }
+    }
     IgnoredOptions ignored = new IgnoredOptions();
     for (ComparedSystem system : systems.values()) {
       try (RunSetup setup = RunSetup.of(Scenario.resolve(system.in(options)))) {

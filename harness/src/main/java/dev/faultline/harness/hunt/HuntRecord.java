@@ -289,6 +289,11 @@ public final class HuntRecord {
     return fingerprint != null && !fingerprint.equals(current);
   }
 
+  /** Returns the fingerprint; empty in hunts that older releases stored. */
+  public Optional<String> recordedFingerprint() {
+    return Optional.ofNullable(fingerprint);
+  }
+
   /** Records the fingerprint of the runs that follow. */
   public void recordFingerprint(String current) {
     fingerprint = current;

@@ -10,9 +10,12 @@ import dev.faultline.harness.scenario.ClusterSettings;
 import dev.faultline.harness.scenario.GivenOptions;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.harness.scenario.ScenarioKey;
+import dev.faultline.harness.scenario.UpgradeSettings;
 import dev.faultline.harness.system.file.BuiltInSystems;
 import dev.faultline.results.text.NumberText;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -34,6 +37,7 @@ public final class RegressionReplay {
 
   private final Hunt hunt;
   private final ClusterSettings hunted;
+  private final Optional<String> upgradeTarget;
   private final boolean runsPrograms;
 
   private int replayed;
@@ -44,12 +48,13 @@ public final class RegressionReplay {
   /**
    * Creates a replay for {@code hunt}.
    *
-   * @param hunted the system that is hunted
+   * @param hunted the options common to the hunt's runs
    * @param runsPrograms whether it is an unmodified server
    */
-  public RegressionReplay(Hunt hunt, ClusterSettings hunted, boolean runsPrograms) {
+  public RegressionReplay(Hunt hunt, Scenario hunted, boolean runsPrograms) {
     this.hunt = hunt;
-    this.hunted = hunted;
+    this.hunted = hunted.cluster();
+    this.upgradeTarget = hunted.upgrade().target();
     this.runsPrograms = runsPrograms;
   }
 
@@ -133,6 +138,13 @@ public final class RegressionReplay {
       options.replace(ClusterSettings.SYSTEM, hunted.system());
       options.compute(
           ClusterSettings.PROGRAM, (key, old) -> hunted.options().program().orElse(null));
+      // In a hunt of an upgrade, it is the new version that must pass.
+      upgradeTarget.ifPresent(target ->
+          options.put(
+              before.upgrade().target().isEmpty() && Files.exists(Path.of(target))
+                  ? ClusterSettings.PROGRAM
+                  : UpgradeSettings.UPGRADE_TO,
+              target));
       if (runsPrograms) {
         setArguments(options, before.cluster().options().arguments(), hunted.options().arguments());
       }

@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /**
- * The timers of a fault plan. If the system is rejecting writes when the first fault is due, and
- * has accepted none, the whole plan is postponed: faults prove nothing about a system that does not
- * serve yet. Confined to the event loop.
+ * The timers of a fault plan. If the system does not serve yet when the first fault is due, the
+ * whole plan is postponed, because the faults would prove nothing. Confined to the event loop.
  */
 final class PlanClock {
   private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();

@@ -95,11 +95,11 @@ final class RestartRun extends Step {
             skip(fault.targets(), node + " has exited");
           } else if (obstacle.isPresent()) {
             skip(fault.targets(), obstacle.get());
-          } else if (isRollback() && restarts.newVersionTookNoWrite()) {
+          } else if (isRollback() && restarts.newVersionDidNotServe()) {
             endUnapplied(
                 fault.targets(),
                 Effect.INEFFECTIVE,
-                "called off, because no write succeeded on the new version");
+                "called off, because the new version did not serve both writes and reads");
           } else {
             stop(isUpgrade() && condition == NodeCondition.RUNNING);
           }

@@ -45,7 +45,9 @@ public final class Restarts {
   /** The number of writes that had been acknowledged when the upgrade was complete; 0 before. */
   private long writesBeforeNewVersion;
 
-  private boolean newVersionTookNoWrite;
+  private long valuesRead;
+  private long valuesReadBeforeNewVersion;
+  private boolean newVersionDidNotServe;
 
   Restarts(StepContext context, RestartSettings settings) {
     this.context = context;
@@ -108,7 +110,7 @@ public final class Restarts {
         queue.remove(run);
         running.add(run);
         if (run.isRollback()) {
-          awaitWrite(run, context.access.loop.nowNanos() + READY_WITHIN.toNanos());
+          awaitService(run, context.access.loop.nowNanos() + READY_WITHIN.toNanos());
         } else {
           run.takeTurn();
         }
@@ -118,29 +120,36 @@ public final class Restarts {
   }
 
   /**
-   * Holds a full rollback until the new version has accepted a write. Otherwise the old version
-   * would serve again at the end, and hide that the new one does not work.
+   * Holds a full rollback until the new version has accepted a write and returned a value, as far
+   * as the run had done so before. Otherwise the old version would serve again at the end, and hide
+   * that the new one does not work.
    */
-  private void awaitWrite(RestartRun rollback, long deadlineNanos) {
+  private void awaitService(RestartRun rollback, long deadlineNanos) {
     if (rollback.ended()) {
       return;
     }
     boolean lacksWrite =
         writesBeforeNewVersion > 0 && context.acknowledgedWrites == writesBeforeNewVersion;
-    if (lacksWrite && !nodes.hasCrashed() && !newVersionTookNoWrite) {
+    boolean lacksRead = valuesReadBeforeNewVersion > 0 && valuesRead == valuesReadBeforeNewVersion;
+    if ((lacksWrite || lacksRead) && !nodes.hasCrashed() && !newVersionDidNotServe) {
       if (context.access.loop.nowNanos() < deadlineNanos) {
         context.access.loop.after(
-            ClusterAccess.POLL_INTERVAL.toNanos(), () -> awaitWrite(rollback, deadlineNanos));
+            ClusterAccess.POLL_INTERVAL.toNanos(), () -> awaitService(rollback, deadlineNanos));
         return;
       }
-      newVersionTookNoWrite = true;
+      newVersionDidNotServe = true;
     }
     rollback.takeTurn();
   }
 
   /** Returns whether the rollback is called off, so that the new version has to recover. */
-  boolean newVersionTookNoWrite() {
-    return newVersionTookNoWrite;
+  boolean newVersionDidNotServe() {
+    return newVersionDidNotServe;
+  }
+
+  /** Counts a read that has returned a value. */
+  public void valueRead() {
+    valuesRead++;
   }
 
   private boolean isIdle() {
@@ -155,6 +164,7 @@ public final class Restarts {
         && !run.isRollback()
         && writesBeforeNewVersion == 0) {
       writesBeforeNewVersion = context.acknowledgedWrites;
+      valuesReadBeforeNewVersion = valuesRead;
     }
     startNext();
     if (isIdle()) {

@@ -6,6 +6,7 @@ import dev.faultline.checkers.About;
 import dev.faultline.checkers.OutcomeCounts;
 import dev.faultline.checkers.faults.Phase;
 import dev.faultline.checkers.history.EventType;
+import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.replicas.ReplicaReport;
 import dev.faultline.harness.cluster.ClusterKind;
 import dev.faultline.harness.cluster.ManagedCluster;
@@ -18,6 +19,7 @@ import dev.faultline.harness.loop.StageFailure;
 import dev.faultline.harness.loop.TimedCall;
 import dev.faultline.harness.nemesis.CustomFaults;
 import dev.faultline.harness.nemesis.PlanRunner;
+import dev.faultline.harness.scenario.LoadSettings;
 import dev.faultline.harness.scenario.Scenario;
 import dev.faultline.nemeses.Capability;
 import dev.faultline.nemeses.Cluster;
@@ -57,6 +59,11 @@ final class RunLifecycle {
    * because breaking a system that never worked proves nothing.
    */
   private static final Duration FIRST_SUCCESS_WITHIN = Duration.ofSeconds(10);
+
+  /** The share of the planned operations that real nodes must serve before the first fault. */
+  private static final double WARM_UP_SHARE = 0.025;
+
+  private static final int MAX_WARM_UP_OPERATIONS = 100;
 
   private static final Duration POLL_FOR_SUCCESS_EVERY = Duration.ofMillis(50);
 
@@ -182,6 +189,9 @@ final class RunLifecycle {
               }
               if (finished.outcome() instanceof Outcome.Ok && !finished.operation().isReadOnly()) {
                 nemesis.writeAcknowledged();
+              } else if (finished.outcome() instanceof Outcome.Ok read
+                  && !Json.NULL.equals(read.value())) {
+                nemesis.restarts().valueRead();
               }
             });
     this.setup = new RestartSetup(request, new SetupRunner(scheduler, cluster, watch));
@@ -381,7 +391,8 @@ final class RunLifecycle {
       return;
     }
     Duration duration = request.scenario().load().duration();
-    nemesis.postponeWhile(this::servesOnlyReads, Comparators.min(FIRST_SUCCESS_WITHIN, duration));
+    nemesis.postponeWhile(
+        () -> servesOnlyReads() || isWarmingUp(), Comparators.min(FIRST_SUCCESS_WITHIN, duration));
     var unused = nemesis.begin();
     if (request.plan().waitsForWrites()) {
       filler.start();
@@ -401,6 +412,20 @@ final class RunLifecycle {
     return hasTriedToWrite
         && !writeEvents.contains(EventType.OK)
         && completions.containsKey(EventType.OK);
+  }
+
+  /**
+   * On a busy machine, a server that has just started can answer once and then stall for seconds.
+   */
+  private boolean isWarmingUp() {
+    LoadSettings planned = request.scenario().load();
+    long succeeded = completions.getOrDefault(EventType.OK, 0L);
+    return request.simulator().isEmpty()
+        && succeeded > 0
+        && succeeded
+            < Math.min(
+                MAX_WARM_UP_OPERATIONS,
+                WARM_UP_SHARE * planned.rate() * planned.duration().toSeconds());
   }
 
   /** Prolongs the main phase until every node that is due has had its turn in an upgrade. */

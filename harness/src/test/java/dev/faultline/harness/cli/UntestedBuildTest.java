@@ -71,6 +71,7 @@ class UntestedBuildTest {
     "run --cluster=existing --endpoints=127.0.0.1:1 --nodes=3, is one node",
     "hunt --upgrade-rollback=full, requires --upgrade-to",
     "'compare --systems=raft,paxos --hosts=a', requires --cluster ssh",
+    "'compare --systems=a=etcd@/bin/true,b=etcd@/bin/false --program=/bin/sh', has its own",
     "campaign nightly --hosts=a, requires --cluster ssh"
   })
   void anOptionThatNoRunWouldTestIsRefused(String command, String message) {

@@ -194,6 +194,15 @@ class RestartsTest extends PlansOnACluster {
   }
 
   @Test
+  void aVersionThatReturnsNoValueIsNotRolledBack() {
+    PlanRunner runner = fullRollbackAfterAWrite();
+    runner.restarts().valueRead();
+    loop.after(Duration.ofSeconds(9).toNanos(), runner::writeAcknowledged);
+
+    assertThat(result(runner).getLast().effect()).isEqualTo(Effect.INEFFECTIVE);
+  }
+
+  @Test
   void aVersionThatTakesNoWriteIsNotRolledBack() {
     assertThat(result(fullRollbackAfterAWrite()).getLast().effect()).isEqualTo(Effect.INEFFECTIVE);
     assertThat(cluster.acts).doesNotContain("roll back n1");

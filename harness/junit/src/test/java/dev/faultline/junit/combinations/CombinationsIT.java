@@ -114,7 +114,9 @@ class CombinationsIT {
     int seconds = cell.cluster() == ClusterKind.DOCKER ? 15 : 7;
     Result result;
     do {
-      result = commands.examine(Column.SHRINK, Setup.BROKEN, Map.of("time-limit", seconds + "s"));
+      result =
+          commands.examine(
+              Column.SHRINK, Setup.BROKEN, Map.of("time-limit", seconds + "s", "tries", "12"));
       seconds *= 3;
     } while (result.status() == 2 && seconds <= MAX_SEARCH_SECONDS);
 
