@@ -191,7 +191,7 @@ class CampaignCommandTest {
     assertThat(refused(SMALL.replace("simulated", "simulated\nsystem: etcd\nprogram: /none")))
         .contains("etcd cannot be simulated");
     assertThat(refused("# to be written\n")).contains("small.yaml: the file is empty");
-    assertThat(refused(SMALL, "--workload", "wr")).contains("gives it several values");
+    assertThat(refused(SMALL, "--workload", "wr")).contains("matrix sets it");
     assertThat(refused(SMALL, "--shard", "0/4")).contains("--shard-index 0/4");
     assertThat(directory.resolve("refused")).doesNotExist();
     Ran unknown = run("campaign", "nightyl");
