@@ -62,6 +62,11 @@ final class HeldBefore {
     if (initial.source != Source.DECLARED) {
       infer(foundEmpty);
     }
+    if (initial.source == Source.INFERRED
+        && transactions.workload == Workload.WR
+        && !transactions.hasOnlySessionOrder) {
+      declareEarlyReads(foundEmpty);
+    }
     if (transactions.workload == Workload.APPEND) {
       declareLists();
       return;
@@ -97,6 +102,31 @@ final class HeldBefore {
         declared.put(versions.keyOf(version), versions.values.decode(versions.code(version)));
       }
     }
+  }
+
+  /**
+   * A value that was read before any write to its key began is initial, even if it is written
+   * later.
+   */
+  private void declareEarlyReads(BitSet foundEmpty) {
+    Map<Integer, Integer> firstWrite = new HashMap<>();
+    for (int op = 0; op < transactions.operations(); op++) {
+      if (transactions.isWrite(op)) {
+        firstWrite.merge(
+            transactions.key(op),
+            transactions.get(transactions.transactionOf(op)).invocation(),
+            Math::min);
+      }
+    }
+    transactions.forEachRead(read -> {
+      int key = transactions.key(read);
+      if (transactions.length(read) > 0
+          && !foundEmpty.get(key)
+          && transactions.get(transactions.transactionOf(read)).completion()
+              < firstWrite.getOrDefault(key, 0)) {
+        declared.putIfAbsent(key, versions.values.decode(versions.code(transactions.value(read))));
+      }
+    });
   }
 
   private boolean isUnwritten(int version) {

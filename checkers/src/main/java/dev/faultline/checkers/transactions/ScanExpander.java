@@ -36,6 +36,8 @@ final class ScanExpander {
   private final NavigableMap<Json, Integer> sortedKeys = new TreeMap<>(Selection.KEY_ORDER);
   private @Nullable List<Integer> allKeys;
   private boolean hasIntegerRanges;
+  private boolean hasTextRanges;
+  private boolean hasRemainders;
 
   /**
    * Whether a row outside its range has shown that the system orders or bounds keys differently.
@@ -70,6 +72,8 @@ final class ScanExpander {
         selection instanceof Selection.Range(Json from, Json to)
             && (from instanceof Json.Int || to instanceof Json.Int);
     hasIntegerRanges |= isOfIntegers;
+    hasTextRanges |= selection instanceof Selection.Range && !isOfIntegers;
+    hasRemainders |= selection instanceof Selection.Remainder;
     List<Json> keys = new ArrayList<>();
     if (rows instanceof Json.Obj(Map<String, Json> members)) {
       names.addAll(members.keySet());
@@ -169,6 +173,48 @@ final class ScanExpander {
         transactions.addScanned(key, null);
       }
     }
+  }
+
+  /**
+   * Reports the keys and values for which it is unknown whether a scan selects them. Call this once
+   * the history is complete.
+   */
+  void reportIncomparable() {
+    Consumer<String> problem = text -> transactions.problems.add(0, HistoryProblems.WHOLE, text);
+    if (!sortedKeys.isEmpty()
+        && ((hasIntegerRanges && sortedKeys.firstKey() instanceof Json.Text)
+            || (hasTextRanges && sortedKeys.lastKey() instanceof Json.Int))) {
+      problem.accept(
+          "the bounds of a scan and the keys differ in type; use integers or strings for both");
+    }
+    boolean hasRanges = hasIntegerRanges || hasTextRanges;
+    for (int op = 0; (hasRanges || hasRemainders) && op < transactions.operations(); op++) {
+      int key = transactions.key(op);
+      if ((!transactions.isWrite(op) && !transactions.isRead(op))
+          || transactions.ignoredKeys.get(key)) {
+        continue;
+      }
+      if (hasRanges && !Selection.isOrdered(versions.name(key))) {
+        problem.accept(
+            "a scan cannot order the key "
+                + versions.keyName(key)
+                + "; use strings or 64-bit integers");
+        transactions.ignoredKeys.set(key);
+      } else if (hasRemainders
+          && transactions.workload == Workload.WR
+          && !isIntegerOrAbsent(transactions.value(op))) {
+        problem.accept(
+            "the predicate mod needs 64-bit integers, but "
+                + versions.keyName(key)
+                + " has another value");
+        transactions.ignoredKeys.set(key);
+      }
+    }
+  }
+
+  private boolean isIntegerOrAbsent(int version) {
+    long code = versions.code(version);
+    return code == VersionTable.ABSENT || versions.values.decode(code) instanceof Json.Int;
   }
 
   private List<Map.Entry<Integer, Json>> rows(Json result) {

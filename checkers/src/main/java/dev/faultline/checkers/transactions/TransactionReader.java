@@ -121,6 +121,7 @@ final class TransactionReader implements HistoryReader.EventVisitor {
                 : initial);
     held.addDeclaredKeys(operations.scans);
     deferred.forEach(Runnable::run);
+    operations.scans.reportIncomparable();
     if (ignoresAllKeys) {
       transactions.ignoredKeys.set(0, transactions.versions.keys());
     }
