@@ -100,12 +100,12 @@ snapshot-ahead-of-log:
   what: A node does not start if its power failed after it had taken a snapshot and before its log went on from there.
   known: https://github.com/canonical/raft/issues/199
   in: log/LogStorage.java
-  text: boolean goesOn = snapshot == null || replay.continueFrom(snapshot);
+  text: boolean logContinuesSnapshot = snapshot == null || replay.continueFrom(snapshot);
   becomes: |-
     if (snapshot != null && snapshot.index() > replay.lastIndex()) {
       throw new IOException("the log ends before the snapshot");
     }
-    boolean goesOn = snapshot == null || replay.continueFrom(snapshot);
+    boolean logContinuesSnapshot = snapshot == null || replay.continueFrom(snapshot);
 
 # ---- restart
 
@@ -157,7 +157,7 @@ hand-over-without-end:
   what: A leader that is to make way for a node takes no writes any more, however long that node is away.
   known: https://github.com/databendlabs/openraft/issues/1747
   in: core/Reconfiguration.java
-  text: if (leader.hasAll(successor) || handOverEndsNanos <= replica.nowNanos()) {
+  text: if (leader.hasAll(successor) || transferDeadlineNanos <= replica.nowNanos()) {
   becomes: if (leader.hasAll(successor)) {
 
 # ---- reads
@@ -196,7 +196,7 @@ lease-without-keys:
   what: A node that goes on from a snapshot does not know which keys belong to a lease.
   known: https://github.com/etcd-io/etcd/pull/6098
   in: etcd/StoredContents.java
-  text: leases.adopt(store);
+  text: leases.attachKeys(store);
 
 # ---- watches
 
@@ -211,8 +211,8 @@ progress-before-events:
   what: A watcher is told that it has got everything up to a revision before it has.
   known: https://github.com/etcd-io/etcd/issues/15220
   in: etcd/WatchStream.java
-  text: if (progressAsked && watchers.values().stream().allMatch(watch -> watch.isAt(revision))) {
-  becomes: if (progressAsked) {
+  text: if (progressRequested && watchers.values().stream().allMatch(watch -> watch.isAt(revision))) {
+  becomes: if (progressRequested) {
 
 future-watch-sees-past:
   what: A watch from a revision that a node has not reached yet begins with the next one that it gets.

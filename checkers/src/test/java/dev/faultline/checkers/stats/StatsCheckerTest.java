@@ -61,13 +61,20 @@ class StatsCheckerTest {
   }
 
   @Test
-void aFaultBeforeAllWritesTestsNothing() {
-Script script = new Script().invoke(0, "read", "null").ok(0).invoke(1, "write", "1").nemesis("start", KILL.formatted("pending")).nemesis("stop", KILL.formatted("effective")).ok(1);
+  void aFaultBeforeAllWritesTestsNothing() {
+    Script script =
+        new Script()
+            .invoke(0, "read", "null")
+            .ok(0)
+            .invoke(1, "write", "1")
+            .nemesis("start", KILL.formatted("pending"))
+            .nemesis("stop", KILL.formatted("effective"))
+            .ok(1);
 
-assertThat(reason(script)).startsWith("no write succeeded before the first fault");
-}
+    assertThat(reason(script)).startsWith("no write succeeded before the first fault");
+  }
 
-@Test
+  @Test
   void nothingSucceeded() {
     assertThat(reason(new Script().invoke(0, "write", "1").fail(0, "unavailable")))
         .isEqualTo("no operation succeeded: 1 ended with unavailable");

@@ -104,8 +104,8 @@ public record ProgramChecksums(SortedMap<String, String> byFile) {
             .imageId(image.reference())
             .ifPresent(id -> checksums.put(IMAGE + image.reference(), id.replace("sha256:", "")));
       }
-    } catch (EnvironmentException unused) {
-      // Starting the run reports that there is no engine.
+    } catch (EnvironmentException | RuntimeException unused) {
+      // The run reports a missing or lost engine. Its client wraps I/O errors in plain exceptions.
     }
     return new ProgramChecksums(checksums);
   }

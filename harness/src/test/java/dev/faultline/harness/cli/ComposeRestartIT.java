@@ -21,7 +21,7 @@ class ComposeRestartIT {
       services:
         db:
           image: faultline/net:latest
-          command: sh -c 'sleep 2; exec httpd -f -p 80 -h /etc'
+          command: sh -c 'sleep 6; exec httpd -f -p 80 -h /etc'
           healthcheck: {test: wget -q -O - http://127.0.0.1/hosts, interval: 200ms}
         app:
           image: faultline/net:latest

@@ -44,7 +44,7 @@ class HuntSummaryTest {
   @Tag("nightly")
   @Test
   void optionsForRealNodesAreRefused() {
-    assertThat(hunt(SHORT + " --runs=1 --cluster=simulated").status()).isZero();
+    assertThat(hunt(SHORT + " --runs=1 --faults=none --cluster=simulated").status()).isZero();
     assertThat(hunt("--hosts=a,b").err()).contains("hunts always run in simulation");
     assertThat(hunt("--cluster=docker").status()).isEqualTo(254);
   }

@@ -1,5 +1,6 @@
 package dev.faultline.harness.system.driver;
 
+import com.google.common.collect.ImmutableMap;
 import dev.faultline.checkers.history.OperationError;
 import dev.faultline.checkers.json.Json;
 import dev.faultline.checkers.rules.RulesChecker;
@@ -599,7 +600,8 @@ public record SqlDriver(
     private Json scan(RangeTransaction.Scan scan) throws SQLException {
       List<Json> found = new ArrayList<>();
       try (PreparedStatement statement =
-              statement("scan").with(database, Map.of("from", scan.from(), "to", scan.to()));
+              statement("scan")
+                  .with(database, ImmutableMap.of("from", scan.from(), "to", scan.to()));
           ResultSet rows = statement.executeQuery()) {
         while (rows.next()) {
           found.add(Json.array(Json.of(rows.getString(1)), number(rows.getString(2))));
