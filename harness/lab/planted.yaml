@@ -326,7 +326,7 @@ read-joins-earlier-round:
   known: https://github.com/tikv/tikv/pull/7995
   in: requests/ReadRounds.java
   text: arrived.add(new Waiter(origin, token));
-  becomes: '(underWay.isEmpty() ? arrived : underWay.getLast().waiters()).add(new Waiter(origin, token));'
+  becomes: '(inFlight.isEmpty() ? arrived : inFlight.getLast().waiters()).add(new Waiter(origin, token));'
 
 # ---- leases
 

@@ -33,7 +33,7 @@ class SimulatedGalleryIT {
   @ParameterizedTest
   @CsvSource({
     "zookeeper, 'kill,pause,partition', 8s",
-    "kafka, kill, 4s",
+    "kafka, kill, 12s",
     "ratis, 'pause,partition', 5s",
     "jgroups-raft, 'kill,partition', 4s",
     "raft-server, 'kill,partition', 4s"
