@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a series of runs has tested, and the rule by which a series passes. Random faults can leave
- * a single run inconclusive, so hunts and campaigns are judged as a whole. Immutable.
+ * The evidence that a series of runs has gathered, and the rule by which a series passes. Random
+ * faults can leave a single run inconclusive, so the verdict of a hunt or campaign depends on all
+ * its runs. Immutable.
  *
  * @param conclusive the number of runs in which every check had evidence
  * @param faults the kinds of fault that took effect in those runs

@@ -113,7 +113,7 @@ public final class Faultline {
       GivenOptions given, Scenario scenario, List<String> reproduceCommands) {
     try (RunSetup setup = RunSetup.of(scenario, runs(), reproduceCommands)) {
       List<String> warnings = IgnoredOptions.check(given, setup.request());
-      RunReport report = await(new Run(setup.request(), RunListener.SILENT)).run();
+      RunReport report = await(new Run(setup.request(), RunListener.SILENT));
       return warnings.isEmpty() ? report : report.with("options", String.join("; ", warnings));
     } catch (UserError e) {
       throw unchecked(e);
@@ -124,13 +124,13 @@ public final class Faultline {
    * Executes the run on a separate thread, and turns an interrupt of the caller into an orderly
    * stop. The run's own thread must not be interrupted, because it has to shut down the cluster.
    */
-  private static Report await(Run run) {
-    CompletableFuture<Report> report = new CompletableFuture<>();
+  private static RunReport await(Run run) {
+    CompletableFuture<RunReport> report = new CompletableFuture<>();
     Thread.ofPlatform()
         .name("faultline-run")
         .start(() -> {
           try {
-            report.complete(new Report(run.execute()));
+            report.complete(run.execute());
           } catch (EnvironmentException | IOException | RuntimeException | Error e) {
             report.completeExceptionally(e);
           }

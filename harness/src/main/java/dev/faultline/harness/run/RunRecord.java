@@ -6,7 +6,7 @@ import dev.faultline.checkers.history.History;
 import java.util.List;
 
 /**
- * What an executed run observed, and its verdict.
+ * The observations and the verdict of an executed run.
  *
  * @param history the operations, and the faults with their effects
  * @param results one for each checker, the workload's first

@@ -14,7 +14,7 @@ import dev.faultline.nemeses.fault.Variant.DiskShape;
 import java.time.Duration;
 
 /**
- * What a fault does to its targets, and how severely. Each action has only the parameters that
+ * The effect of a fault on its targets, and its severity. Each action has only the parameters that
  * apply to it, and states its own properties. Constructors throw {@link PlanException} if a
  * parameter is out of range.
  */

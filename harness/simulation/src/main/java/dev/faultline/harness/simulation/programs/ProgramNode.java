@@ -27,7 +27,7 @@ import java.util.function.ObjIntConsumer;
 final class ProgramNode implements VirtualCluster.Node {
 
   /**
-   * What all nodes of a cluster share.
+   * The state that all nodes of a cluster share.
    *
    * @param onExit receives a node's name and exit code
    * @param onPowerFailure receives the name of a node that should lose power
