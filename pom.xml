@@ -39,10 +39,10 @@
     <module>workloads</module>
     <module>results</module>
     <module>docker/raft-server</module>
-    <module>harness/port</module>
+    <module>harness/system-model</module>
     <module>harness/clusters</module>
     <module>harness/simulation</module>
-    <module>harness/simulation/unmodified</module>
+    <module>harness/simulation/java</module>
     <module>harness/simulation/linux</module>
     <module>harness</module>
     <module>harness/lab</module>

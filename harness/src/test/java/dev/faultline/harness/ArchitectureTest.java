@@ -100,7 +100,7 @@ class ArchitectureTest {
               resideInAnyPackage(harness("docker", "ssh", "process", "existing", "proxy", "disk"))
                   .or(resideInAnyPackage("org.testcontainers..")));
 
-  /** These packages use a cluster only through the interfaces in {@code harness/port}. */
+  /** These packages use a cluster only through the interfaces in {@code harness/system-model}. */
   @ArchTest
   static final ArchRule FAULTS_AND_SEARCHES_DO_NOT_DEPEND_ON_A_CLUSTER_KIND =
       ArchRuleDefinition.noClasses()

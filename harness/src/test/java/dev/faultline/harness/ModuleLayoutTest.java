@@ -29,10 +29,10 @@ class ModuleLayoutTest {
 
   @ParameterizedTest
   @CsvSource({
-    "harness/port, cluster commands loop system",
+    "harness/system-model, cluster commands loop system",
     "harness/clusters, compose disk docker existing ledger process proxy ssh",
     "harness/simulation, simulation",
-    "harness/simulation/unmodified, unmodified",
+    "harness/simulation/java, unmodified",
     "harness/simulation/linux, linux",
     "harness, campaign cli compare hunt interpreter nemesis run scenario shrink story"
   })

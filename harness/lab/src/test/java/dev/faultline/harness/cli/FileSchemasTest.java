@@ -122,7 +122,8 @@ class FileSchemasTest {
   private static Set<String> wordsInReaderSource() throws IOException {
     Pattern literal = Pattern.compile("\"([a-z][a-z-]+)\"");
     Set<String> words = new TreeSet<>();
-    for (Path file : files("harness/port/src/main/java/dev/faultline/harness/system", ".java")) {
+    for (Path file :
+        files("harness/system-model/src/main/java/dev/faultline/harness/system", ".java")) {
       literal.matcher(Files.readString(file)).results().forEach(word -> words.add(word.group(1)));
     }
     return words;

@@ -39,10 +39,10 @@ class ReadmeTest {
           "harness/clusters",
           "harness/junit",
           "harness/lab",
-          "harness/port",
+          "harness/system-model",
           "harness/simulation",
           "harness/simulation/linux",
-          "harness/simulation/unmodified",
+          "harness/simulation/java",
           "nemeses",
           "results",
           "workloads");

@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>faultline-unmodified</artifactId>
-  <name>Faultline unmodified</name>
+  <name>Faultline Java simulator</name>
   <description>Java servers as they are released, in virtual time.</description>
 
   <properties>

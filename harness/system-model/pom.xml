@@ -12,7 +12,7 @@
   </parent>
 
   <artifactId>faultline-port</artifactId>
-  <name>Faultline port</name>
+  <name>Faultline system model</name>
   <description>Interfaces for systems under test and clusters: system descriptions, drivers, probes, nodes and links.</description>
 
   <properties>
