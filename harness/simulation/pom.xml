@@ -13,7 +13,7 @@
 
   <artifactId>faultline-simulation</artifactId>
   <name>Faultline simulation</name>
-  <description>A world of nodes, networks and disks in virtual time, and what is known in it of the bundled server.</description>
+  <description>The simulated network, disks and clocks, and the in-process simulator.</description>
 
   <properties>
     <!-- Simulations are deterministic: a test that fails once has found a bug, so it is not retried. -->

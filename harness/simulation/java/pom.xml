@@ -13,7 +13,7 @@
 
   <artifactId>faultline-unmodified</artifactId>
   <name>Faultline Java simulator</name>
-  <description>Java servers as they are released, in virtual time.</description>
+  <description>Deterministic simulation of unmodified Java servers.</description>
 
   <properties>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>

@@ -13,7 +13,7 @@
 
   <artifactId>faultline-linux</artifactId>
   <name>Faultline linux</name>
-  <description>Linux programs as they are installed, in virtual time.</description>
+  <description>Deterministic simulation of unmodified Linux programs.</description>
 
   <properties>
     <!-- For functions of the C library without native code of our own; only a JVM that can simulate loads it. -->
